@@ -1,4 +1,4 @@
-# Sourced by 'dev' and the scripts beside this file: puts what .ci/install has installed on the PATH.
+# Sourced by 'dev' and the scripts of CI and the suites: puts what .ci/install has installed on the PATH.
 # shellcheck shell=sh
 
 tools=${TEST_TOOLS:-${XDG_CACHE_HOME:-${HOME:-}/.cache}/logkv-tools}

@@ -19,7 +19,7 @@ ONCE = ("podman", "run", "--rm", "--network=none")
 
 def prepare():
     artifacts.unpack(artifacts.archive(), "archive", "--strip-components=1")
-    shutil.copytree(CHECKOUT / ".ci/deploy/redis-image", "redis-image")
+    shutil.copytree(CHECKOUT / "tests/packaging/redis-image", "redis-image")
     shutil.copy(shutil.which("redis-server-8"), "redis-image/redis-server")
     with artifacts.built_image():
         artifacts.build("archive", "from-archive", "--target=build")

@@ -2,7 +2,7 @@
 # Tests logkv-zstd beside other native libraries that contain Zstandard, in each order of loading.
 # It also tests the other versions of zstd-jni that a program may resolve.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 JAVA_HOME=$(sh packaging/launcher/find-jdk25.sh)
 export JAVA_HOME
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-native.XXXXXX")
@@ -19,7 +19,7 @@ for artifact in "org.rocksdb:rocksdbjni:$rocksdb" com.github.luben:zstd-jni:{"$o
     ./mvnw -B -q -N org.apache.maven.plugins:maven-dependency-plugin:copy "-Dartifact=$artifact" "-DoutputDirectory=$work"
 done
 path=$work:$work/logkv.jar:$work/logkv-zstd.jar:$work/rocksdbjni-$rocksdb.jar
-"$JAVA_HOME/bin/javac" -proc:none -nowarn -d "$work" -cp "$path:$work/zstd-jni-$own.jar" .ci/native/Neighbors.java
+"$JAVA_HOME/bin/javac" -proc:none -nowarn -d "$work" -cp "$path:$work/zstd-jni-$own.jar" tests/projects/native/Neighbors.java
 
 passed=0
 # expect TEXT VERSION LIBRARY...: fails unless the output has the text in each of three starts. The JVM's order of

@@ -2,7 +2,7 @@
 # Tests the embedded server and a node in applications whose parent POM is Spring Boot's, which replaces the
 # versions of LogKV's dependencies. It installs the last commit from a clone.
 set -euo pipefail
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 export JAVA_HOME
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-spring-boot.XXXXXX")
@@ -23,8 +23,8 @@ maven() {
 # Builds the application with Spring Boot $1 and the property $2, and runs it.
 application() {
     cd "$(mktemp -d "$work/application.XXXXXX")"
-    cp -R "$root/.ci/spring-boot/src" .
-    sed "s|BOOT_VERSION|$1|; s|<!-- ADVICE -->|$2|" "$root/.ci/spring-boot/pom.xml" >pom.xml
+    cp -R "$root/tests/projects/spring-boot/src" .
+    sed "s|BOOT_VERSION|$1|; s|<!-- ADVICE -->|$2|" "$root/tests/projects/spring-boot/pom.xml" >pom.xml
     maven -Dlogkv.version="$version" package
     timeout 180 "$JAVA_HOME/bin/java" -jar target/application.jar data >"$work/log" 2>&1
 }

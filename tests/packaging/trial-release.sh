@@ -2,7 +2,7 @@
 # Builds a release from a clone of the last commit, and checks its site and its bundle for Maven Central.
 # The bundle is signed with a throwaway key. Nothing is uploaded.
 set -euo pipefail
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 jar=$(sh "$root/packaging/launcher/find-jdk25.sh")/bin/jar
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv-trial.XXXXXX")
 GNUPGHOME=$(mktemp -d /tmp/logkv-key.XXXXXX) # short, because it contains the agent's socket

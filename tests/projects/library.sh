@@ -3,7 +3,7 @@
 # Spring Boot jar, in a jlink image, in the README's example, from Kotlin, and with Gradle. It installs the
 # last commit from a clone, which is deleted before those programs are built.
 set -euo pipefail
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 export JAVA_HOME
 . "$root/.ci/tools.sh"
@@ -41,7 +41,7 @@ version=$(.ci/version.sh)
 cd "$work"
 rm -rf clone
 
-cp -R "$root/.ci/consumer" "$work/consumer"
+cp -R "$root/tests/projects/consumer" "$work/consumer"
 cd "$work/consumer"
 maven -Dlogkv.version="$version" package
 java=$JAVA_HOME/bin/java
@@ -84,17 +84,17 @@ readme xml | grep -qF "<version>$version</version>" || {
 expect "sources for an IDE" "dev/logkv/TypedBucket.java" \
     "$JAVA_HOME/bin/jar" tf "$repository/dev/logkv/logkv/$version/logkv-$version-sources.jar" dev/logkv/TypedBucket.java
 
-cp -R "$root/.ci/consumer-kotlin" "$work/consumer-kotlin"
+cp -R "$root/tests/projects/consumer-kotlin" "$work/consumer-kotlin"
 cd "$work/consumer-kotlin"
 maven -Dlogkv.version="$version" compile
 expect "Kotlin" "open, Ada, null" "$java" -cp "target/classes:$(cat target/class-path)" example.MainKt
 
-cp -R "$root/.ci/consumer-gradle" "$work/consumer-gradle"
+cp -R "$root/tests/projects/consumer-gradle" "$work/consumer-gradle"
 cd "$work/consumer-gradle"
 gradle --quiet --no-daemon --gradle-user-home "$work/gradle" -Dmaven.repo.local="$repository" -PlogkvVersion="$version" installDist >"$work/log"
 expect "Gradle" "open, null" build/install/consumer-gradle/bin/consumer-gradle
 
-cp -R "$root/.ci/consumer-shop" "$work/consumer-shop"
+cp -R "$root/tests/projects/consumer-shop" "$work/consumer-shop"
 cd "$work/consumer-shop"
 maven -Dlogkv.version="$version" package
 rm target/lib/rocksdbjni-*.jar # so that only LogKV can hold the state of Kafka Streams

@@ -15,7 +15,7 @@ COMMAND = "target/wine-24"
 JAVA_24 = ("-Dmaven.compiler.release=", "-Dmaven.compiler.source=24", "-Dmaven.compiler.target=24")
 MODULES = "engine plugins/zstd plugins/s3 plugins/encryption plugins/micrometer server cluster plugins/lua cli".split()
 DRIVE = Path("prefix/drive_c")
-EXCLUSIONS = CHECKOUT / ".ci/wine-exclusions.txt"
+EXCLUSIONS = CHECKOUT / "tests/packaging/wine-exclusions.txt"
 RUNNER = "dev.logkv.tests.platform.OtherSystemsTest$Runner"
 SCANNED_SECONDS = 120
 PORT = 6380

@@ -2,7 +2,7 @@
 # Builds the archives and the Debian package of the logkv command twice, checks that the builds are identical,
 # and tests them outside the checkout. When run as root on Debian, it installs the package and removes it at the end.
 set -euo pipefail
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 JAVA_HOME=$(sh "$root/packaging/launcher/find-jdk25.sh")
 work=$(mktemp -d "${TMPDIR:-/tmp}/logkv command.XXXXXX")
 installed=

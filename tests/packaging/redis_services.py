@@ -9,7 +9,7 @@ from suite import CHECKOUT, attempt, expect, log, refused, run
 
 
 def prepare() -> None:
-    shutil.copy(CHECKOUT / ".ci/deploy/redis-services.yaml", "compose.yaml")
+    shutil.copy(CHECKOUT / "tests/packaging/redis-services.yaml", "compose.yaml")
     shutil.copytree(CHECKOUT / "tests/applications/src/test/resources/bullmq", "bullmq")
     run("npm", "ci", "--prefix", "bullmq", "--ignore-scripts", "--no-audit", "--prefer-offline")
 
