@@ -14,11 +14,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 330
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false, fetch-depth: 0} # some suites build earlier releases
       # Forces a download: a preinstalled JDK may link to the runner's certificate authorities.
       - run: sudo rm -rf "${RUNNER_TOOL_CACHE:?}/Java_Temurin-Hotspot_jdk"
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25}
       - uses: mamba-org/setup-micromamba@v3
       # Suites create namespaces and control groups, and install a package.
@@ -26,7 +26,7 @@ jobs:
         env:
           ARGUMENTS: ${{ inputs.arguments }}
       - if: always()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ inputs.arguments }}
           path: |

@@ -21,16 +21,16 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
       # Forces a download: a preinstalled JDK may link to the runner's certificate authorities.
       - run: sudo rm -rf "${RUNNER_TOOL_CACHE:?}/Java_Temurin-Hotspot_jdk"
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25}
       - uses: mamba-org/setup-micromamba@v3
         with: {environment-file: .ci/tools.yml, environment-name: logkv}
       - run: .ci/release.sh "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with: {name: release, path: target/release}
 
   # A job of its own, so that the build and its dependencies see no credentials.
@@ -41,9 +41,9 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with: {name: release, path: target/release}
       - run: .ci/publish.sh "$GITHUB_REF_NAME"
         env:

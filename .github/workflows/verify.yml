@@ -21,9 +21,9 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v3 # for .ci/lint
@@ -34,7 +34,7 @@ jobs:
       - if: runner.os == 'Windows'
         run: ./mvnw.cmd -B verify -Pslow
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.os }}
           path: "**/surefire-reports"
