@@ -32,7 +32,8 @@ class CLocaleTest {
 
     @Test
     void launcher_makesTheLocaleUtf8() throws Exception {
-        String launcher = ". '" + FindJdkTest.root().resolve("packaging/launcher/utf8-locale.sh") + "'; ";
+        String launcher =
+                ". '" + FindJdkTest.root().resolve("packaging/launcher/utf8-locale.sh") + "'; ";
 
         Result result =
                 run(

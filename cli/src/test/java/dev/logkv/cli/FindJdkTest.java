@@ -160,7 +160,9 @@ class FindJdkTest {
         Path out = temp.resolve("out");
         Path err = temp.resolve("err");
         var builder =
-                new ProcessBuilder("/bin/sh", root().resolve("packaging/launcher/find-jdk25.sh").toString())
+                new ProcessBuilder(
+                                "/bin/sh",
+                                root().resolve("packaging/launcher/find-jdk25.sh").toString())
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile());
         var variables = new HashMap<String, String>(environment);

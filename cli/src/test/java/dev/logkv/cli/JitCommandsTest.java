@@ -13,7 +13,11 @@ class JitCommandsTest {
 
     @Test
     void everyCommand_namesAnExistingMethod() throws Exception {
-        Path file = Path.of(System.getProperty("logkv.root", ".."), "packaging/launcher", "jit-commands");
+        Path file =
+                Path.of(
+                        System.getProperty("logkv.root", ".."),
+                        "packaging/launcher",
+                        "jit-commands");
         List<String> commands =
                 Files.readAllLines(file).stream().filter(line -> line.contains("::")).toList();
 

@@ -16,7 +16,11 @@ class JitDirectivesTest {
     @Test
     void add_theLaunchersFileAtAPathWithASpace_reachesTheCompiler(@TempDir Path directory)
             throws Exception {
-        Path file = Path.of(System.getProperty("logkv.root", ".."), "packaging/launcher", "jit-directives");
+        Path file =
+                Path.of(
+                        System.getProperty("logkv.root", ".."),
+                        "packaging/launcher",
+                        "jit-directives");
         try {
             JitDirectives.add(Files.copy(file, directory.resolve("my directives")));
 
