@@ -19,8 +19,10 @@ exit /b 1
 :found
 set "jars=%here%..\lib"
 set "parts=%here%..\launcher"
+set "lists=%parts%\jars.list"
 if not exist "%here%mvnw.cmd" goto run
 set "jars=%here%cli\target\cmd\lib"
+set "lists=%here%cli\target\cmd\jars.list"
 set "parts=%here%packaging\launcher"
 pushd "%here%"
 call :build
@@ -37,10 +39,22 @@ setlocal DisableDelayedExpansion
 set "_LOGKV_ARGUMENTS=cut"
 set _LOGKV_ARGUMENTS=%* #end
 
-rem Every command gets all jars here, and therefore all argument files.
+rem A command that may need the cluster or S3 gets the whole directory, because cmd.exe limits a line to 8191
+rem characters. The others get their lists of jars.
+setlocal EnableDelayedExpansion
+for /f "usebackq eol=# tokens=1,2 delims='=" %%a in ("!lists!") do set "%%a=%%b"
+set "command="
+for /f %%c in ("!_LOGKV_ARGUMENTS!") do set "command=%%~c"
+set "needed=!jars_core!"
+for %%c in (cluster migrate repair) do if "!command!"=="%%c" set "needed=!jars_core!,!jars_server!"
+set "class_path="
+for %%j in (%needed%) do set "class_path=!class_path!;!jars!\%%~nxj"
+for %%c in (--debug serve compact demo backup backups restore) do if "!command!"=="%%c" set "class_path=;!jars!\*"
+setlocal DisableDelayedExpansion
+
 "%java%" --enable-native-access=ALL-UNNAMED -Xlog:disable ^
  "@%parts%\common.args" "@%parts%\server.args" "@%parts%\node.args" "@%parts%\storage.args" ^
- %LOGKV_JAVA_OPTIONS% -cp "%jars%\*" dev.logkv.cli.Main
+ %LOGKV_JAVA_OPTIONS% -cp "%class_path:~1%" dev.logkv.cli.Main
 exit /b %errorlevel%
 
 rem The option prints a line such as "openjdk 25.0.1+8", and starts no JVM.
@@ -60,8 +74,6 @@ echo logkv: building; Maven and missing libraries are downloaded >&2
 set "modules=engine plugins\zstd plugins\s3 plugins\encryption plugins\micrometer server cluster plugins\lua cli"
 for %%m in (%modules%) do if exist "%%m\target\cmd" rmdir /s /q "%%m\target\cmd"
 call "%here%mvnw.cmd" -B -q -Dlogkv.output=target/cmd -Dmaven.test.skip=true -Dtestkit.skip=true -pl cli -am package <nul >&2
-if errorlevel 1 goto failed
-for %%m in (%modules%) do copy /b /y "%%m\target\cmd\*.jar" "%jars%" >nul
 if errorlevel 1 goto failed
 type nul >"%stamp%"
 exit /b 0

@@ -124,19 +124,130 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-dependency-plugin</artifactId>
+                <!-- The launcher runs the jars of lib, and selects them by the lists of src/main/launcher/jars.list.
+                     Each dependency of this module must be a root of one list, which JarListsTest checks. -->
+                <configuration>
+                    <includeScope>runtime</includeScope>
+                    <excludeGroupIds>org.jspecify</excludeGroupIds>
+                    <prefix>lib</prefix>
+                    <fileSeparator>/</fileSeparator>
+                    <pathSeparator>,</pathSeparator>
+                </configuration>
                 <executions>
                     <execution>
-                        <!-- For the launcher's module path; LogKV's modules are taken from their
-                             own targets. -->
+                        <!-- Goals on Maven's command line do not get these settings. -->
+                        <id>default-cli</id>
+                        <configuration combine.self="override"/>
+                    </execution>
+                    <execution>
+                        <id>list-core</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.core</outputProperty>
+                            <graphRoots>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv</artifactId></root>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-zstd</artifactId></root>
+                                <root><groupId>info.picocli</groupId><artifactId>picocli</artifactId></root>
+                                <root><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></root>
+                                <root><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId></root>
+                                <root><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></root>
+                                <root><groupId>commons-io</groupId><artifactId>commons-io</artifactId></root>
+                                <root><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>list-server</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.server</outputProperty>
+                            <graphRoots>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-server</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>list-node</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.node</outputProperty>
+                            <excludeGroupIds>org.jspecify,org.slf4j</excludeGroupIds>
+                            <graphRoots>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-cluster</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>list-scripts</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.scripts</outputProperty>
+                            <graphRoots>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-lua</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>list-storage</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.storage</outputProperty>
+                            <excludeGroupIds>org.jspecify,org.slf4j</excludeGroupIds>
+                            <graphRoots>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-s3</artifactId></root>
+                                <root><groupId>dev.logkv</groupId><artifactId>logkv-encryption</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- Each root is resolved alone, so Ratis and the AWS SDK would list their own versions of SLF4J. -->
+                        <id>list-logging</id>
+                        <goals><goal>build-classpath</goal></goals>
+                        <configuration>
+                            <outputProperty>jars.logging</outputProperty>
+                            <graphRoots>
+                                <root><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId></root>
+                            </graphRoots>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>copy-libraries</id>
                         <phase>package</phase>
                         <goals>
                             <goal>copy-dependencies</goal>
+                            <goal>copy</goal>
                         </goals>
                         <configuration>
                             <outputDirectory>${project.build.directory}/lib</outputDirectory>
-                            <includeScope>runtime</includeScope>
-                            <excludeGroupIds>dev.logkv</excludeGroupIds>
+                            <artifactItems>
+                                <item>
+                                    <groupId>${project.groupId}</groupId>
+                                    <artifactId>${project.artifactId}</artifactId>
+                                    <version>${project.version}</version>
+                                </item>
+                            </artifactItems>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>write-lists</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${project.build.directory}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>src/main/launcher</directory>
+                                    <filtering>true</filtering>
+                                </resource>
+                            </resources>
                         </configuration>
                     </execution>
                 </executions>

@@ -49,10 +49,13 @@ def try_imports():
 
 def try_tutorials():
     """Runs the commands of the old pages, whose output has '...' for any text, and omits notes and warnings."""
+    # Until 0.9.0, the launcher had the engine's jar in the engine's own directory.
+    engine = next(launcher.parent.glob("cli/target/launcher/lib/logkv-[0-9]*.jar"),
+                  launcher.parent / "engine/target/launcher/logkv.jar")
     environment = os.environ | {
         "PATH": os.pathsep.join([str(launcher.parent), os.environ["JAVA_HOME"] + "/bin", os.environ["PATH"]]),
         "EXAMPLES": str(old / "examples"),
-        "CLASSPATH": f"{launcher.parent}/engine/target/launcher/logkv.jar:.",
+        "CLASSPATH": f"{engine}:.",
     }
     for page in ("embed", "inventory", "market"):
         (directory / page).mkdir()

@@ -47,9 +47,10 @@ refuse() {
 
 # Prints the class path of the engine and its compressors in checkout $1.
 class_path() {
-    local zstd=plugins/zstd
-    [ -d "$1/$zstd" ] || zstd=zstd # until 0.9.0
-    local jars=("$1"/{engine,"$zstd"}/target/launcher/logkv*.jar "$1"/cli/target/launcher/lib/zstd-jni-*.jar)
+    local lib=$1/cli/target/launcher/lib
+    local jars=("$lib"/logkv-{[0-9],zstd-}*.jar)
+    [ -d "$1/plugins" ] || jars=("$1"/{engine,zstd}/target/launcher/logkv*.jar) # until 0.9.0
+    jars+=("$lib"/zstd-jni-*.jar)
     [ ! -d "$1/lz4" ] || jars+=("$1/lz4/target/launcher/logkv-lz4.jar") # a module of its own until 0.8.0
     (IFS=: && echo "${jars[*]}")
 }

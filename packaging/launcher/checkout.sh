@@ -9,76 +9,56 @@ state=$root/cli/target
 server_cache=$state/launcher-serve.aot
 node_cache=$state/launcher-serve-node.aot
 
-# The modules that the command needs, each named by its jar relative to the root (no spaces or wildcards).
-# The module path and the sources to watch are derived from these lists. zstd is for compressed
-# tables, and the command line compiles against the server. Only servers, S3 and encryption need the extensions.
-core_jars="engine/$output/logkv.jar plugins/zstd/$output/logkv-zstd.jar
-    plugins/micrometer/$output/logkv-micrometer.jar server/$output/logkv-server.jar cli/$output/logkv-cli.jar"
-extension_jars="cluster/$output/logkv-cluster.jar plugins/lua/$output/logkv-lua.jar
-    plugins/s3/$output/logkv-s3.jar plugins/encryption/$output/logkv-encryption.jar"
-all_jars="$core_jars $extension_jars"
+base=$root/cli/$output
+lists=$base/jars.list
 
-lib=$root/cli/$output/lib # third-party libraries
-core_stamp=$state/launcher-core.stamp # has the start time of the last successful build of those jars
+# The modules whose sources are watched. zstd is for compressed tables, and the command line compiles against
+# the server. Only servers, S3 and encryption need the others.
+core_modules='engine plugins/zstd plugins/micrometer server cli'
+every_module="$core_modules cluster plugins/lua plugins/s3 plugins/encryption"
+
+core_stamp=$state/launcher-core.stamp # has the start time of the last successful build of those modules
 all_stamp=$state/launcher-all.stamp
 if [ "$needs" = node ] || [ -n "$scripts$storage" ]; then
-    extent=all jars=$all_jars stamp=$all_stamp
+    extent=all modules=$every_module stamp=$all_stamp
 else
-    extent=core jars=$core_jars stamp=$core_stamp
+    extent=core modules=$core_modules stamp=$core_stamp
 fi
 
-own_jars=
-for jar in $jars; do
-    own_jars=$own_jars$root/$jar:
-done
-
-is_built() {
-    for jar in $jars; do
-        [ -f "$root/$jar" ] || return 1
-    done
-    [ -d "$lib" ]
-}
-
-# Succeeds if no POM or source of the jars $2 is newer than file $1. Directories count too, because adding
+# Succeeds if no POM or source of the modules $2 is newer than file $1. Directories count too, because adding
 # or removing a file changes their modification time.
 is_newest() {
     reference=$1
     watched=$2
     [ -f "$reference" ] || return 1
     set -- "$root/pom.xml"
-    for jar in $watched; do
-        module=$root/${jar%/target/*}
-        set -- "$@" "$module/pom.xml" "$module/src/main"
+    for module in $watched; do
+        set -- "$@" "$root/$module/pom.xml" "$root/$module/src/main"
     done
     [ -z "$(find "$@" -newer "$reference" 2>/dev/null)" ]
 }
 
 up_to_date() {
-    is_built && is_newest "$stamp" "$jars"
+    [ -f "$lists" ] && [ -d "$base/lib" ] && is_newest "$stamp" "$modules"
 }
 
 # Deletes the old jars instead of overwriting them: a running JVM may still have them open.
 discard_jars() {
-    rm -rf "$core_stamp" "$all_stamp" "$lib" "$cache" "$cache_to_get" "$server_cache" "$node_cache"
-    for jar in $all_jars; do
-        rm -f "$root/$jar"
-    done
+    rm -rf "$core_stamp" "$all_stamp" "$base/lib" "$cache" "$cache_to_get" "$server_cache" "$node_cache"
 }
 
 # Copies the jars of a manual Maven build. The first file that Maven writes marks the start of that
-# build: no source may be newer than it, and every jar must be.
+# build: no source may be newer than it, and each of LogKV's own jars must be.
 take_build() {
     begun=$root/target/published-pom.xml
-    [ -d "$root/cli/target/lib" ] && is_newest "$begun" "$all_jars" || return 1
-    for jar in $all_jars; do
-        [ "$root/${jar%/*/*}/${jar##*/}" -nt "$begun" ] || return 1
+    [ -f "$state/jars.list" ] && is_newest "$begun" "$every_module" && . "$state/jars.list" || return 1
+    # shellcheck disable=SC2046 # the names have no spaces
+    set -- $(echo "$jars_core,$jars_server,$jars_node,$jars_scripts,$jars_storage" | tr , '\n' | sort -u)
+    for jar; do
+        case $jar in lib/logkv-*) [ "$state/$jar" -nt "$begun" ] || return 1 ;; esac
     done
     discard_jars
-    for jar in $all_jars; do
-        mkdir -p "$root/${jar%/*}" && cp "$root/${jar%/*/*}/${jar##*/}" "$root/$jar" || return 1
-    done
-    cp -R "$root/cli/target/lib" "$lib" || return 1
-    # Also a smoke test: it can fail if libraries from an earlier build remain next to the new ones.
+    mkdir -p "$base/lib" && (cd "$state" && cp "$@" "$base/lib" && cp jars.list "$lists") || return 1
     make_caches >/dev/null 2>&1 </dev/null || return 1
     touch -r "$begun" "$core_stamp" "$all_stamp"
 }
@@ -88,10 +68,10 @@ build() {
     log=$(mktemp "${TMPDIR:-/tmp}/logkv-build.XXXXXX")
     before=$(mktemp "${TMPDIR:-/tmp}/logkv-stamp.XXXXXX")
     # Adding the extensions leaves the other jars in place.
-    is_newest "$core_stamp" "$all_jars" || discard_jars
+    is_newest "$core_stamp" "$every_module" || discard_jars
     # Maven may still rewrite one of them. It gets copies, so that a running command keeps its open files intact.
-    for jar in $core_jars; do
-        [ ! -f "$root/$jar" ] || { cp -p "$root/$jar" "$root/$jar.new" && mv "$root/$jar.new" "$root/$jar"; }
+    for jar in "$base"/lib/*; do
+        [ ! -f "$jar" ] || { cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"; }
     done
     package </dev/null 2>&1 | tee "$log" | show_progress >&2
     if grep -q '^logkv: packaged$' "$log"; then

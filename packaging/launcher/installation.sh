@@ -4,8 +4,8 @@
 root=${here%/*}
 parts=$root/launcher
 program=java
-own_jars=
-lib=$root/lib
+base=$root
+lists=$parts/jars.list
 server_cache=$parts/serve.aot
 node_cache=$parts/serve-node.aot
 

@@ -44,6 +44,8 @@ expect "two builds are equal, byte for byte" "$first" build
 # Run with a clean environment, from another directory, through a symbolic link, with spaces in the path.
 mkdir "$work/home" "$work/elsewhere"
 tar -xzf "$root/packaging/distribution/target/logkv-$("$root/.ci/version.sh").tar.gz" -C "$work"
+expect "the lists name exactly the jars" "equal" bash -c \
+    'cd "$1" && diff <(grep -o "lib/[^,]*\.jar" launcher/jars.list | sort -u) <(ls -d lib/* | sort) && echo equal' - "$work"/logkv-*/
 ln -s "$work"/logkv-*/bin/logkv "$work/elsewhere/kv"
 cd "$work/elsewhere"
 command=(env -i PATH=/usr/bin:/bin "HOME=$work/home" "JAVA_HOME=$JAVA_HOME")

@@ -13,7 +13,6 @@ TESTS = "target/wine-tests"
 COMMAND = "target/wine-24"
 # Not a release, which would refuse ScopedValue as a preview API.
 JAVA_24 = ("-Dmaven.compiler.release=", "-Dmaven.compiler.source=24", "-Dmaven.compiler.target=24")
-MODULES = "engine plugins/zstd plugins/s3 plugins/encryption plugins/micrometer server cluster plugins/lua cli".split()
 DRIVE = Path("prefix/drive_c")
 EXCLUSIONS = CHECKOUT / "tests/packaging/wine-exclusions.txt"
 RUNNER = "dev.logkv.tests.platform.OtherSystemsTest$Runner"
@@ -51,10 +50,8 @@ def copy_command() -> None:
     run("./mvnw", "-B", "-q", f"-Dlogkv.output={COMMAND}", *JAVA_24, "-DskipTests", "-pl", "cli", "-am",
         "package", cwd=CHECKOUT)
     shutil.copytree(CHECKOUT / "cli" / COMMAND / "lib", DRIVE / "logkv/lib")
-    for module in MODULES:
-        for jar in (CHECKOUT / module / COMMAND).glob("*.jar"):
-            shutil.copy(jar, DRIVE / "logkv/lib")
     shutil.copytree(CHECKOUT / "packaging/launcher", DRIVE / "logkv/launcher")
+    shutil.copy(CHECKOUT / "cli" / COMMAND / "jars.list", DRIVE / "logkv/launcher")
     launcher = (CHECKOUT / "logkv.cmd").read_bytes()
     assert b" geq 25 " in launcher
     (DRIVE / "logkv/bin").mkdir()

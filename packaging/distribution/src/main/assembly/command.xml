@@ -20,6 +20,11 @@
             <fileMode>0755</fileMode>
         </file>
         <file>
+            <source>${maven.multiModuleProjectDirectory}/cli/${logkv.output}/jars.list</source>
+            <outputDirectory>launcher</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>${project.build.directory}/system/logkv.1</source>
             <outputDirectory>share/man/man1</outputDirectory>
             <fileMode>0644</fileMode>

@@ -209,7 +209,7 @@ class DevScriptTest {
         List<String> modules = matches("<module>(.*)</module>", ROOT.resolve("pom.xml"));
         for (String module : modules.stream().distinct().filter(m -> !m.endsWith("bom")).toList()) {
             List<String> ids =
-                    matches("<artifactId>(logkv.*)</", ROOT.resolve(module).resolve("pom.xml"));
+                    matches("<artifactId>(logkv.*?)</", ROOT.resolve(module).resolve("pom.xml"));
 
             built.add(ids.get(1)); // the first is the parent
             assertThat(built).as(module).containsAll(ids.subList(1, ids.size()));

@@ -37,9 +37,15 @@ class InstalledLauncherTest {
         launcher = installation.resolve("bin/logkv");
         Path parts = LauncherTest.copyLauncherFiles(installation);
         Files.createDirectories(installation.resolve("bin"));
-        Path lib = Files.createDirectories(installation.resolve("lib"));
-        Files.createFile(lib.resolve("logkv-1.0.jar"));
-        Files.createFile(lib.resolve("logkv-server-1.0.jar"));
+        Files.writeString(
+                parts.resolve("jars.list"),
+                """
+                jars_core='lib/logkv-1.0.jar'
+                jars_server='lib/logkv-server-1.0.jar'
+                jars_node=''
+                jars_scripts=''
+                jars_storage=''
+                """);
         // The kernel's files are replaced with files in the working directory.
         Files.writeString(
                 launcher,

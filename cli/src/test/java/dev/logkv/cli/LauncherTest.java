@@ -23,37 +23,38 @@ class LauncherTest {
 
     @TempDir Path temp;
 
-    private static final List<String> JARS =
-            List.of(
-                    "engine/target/launcher/logkv.jar",
-                    "plugins/zstd/target/launcher/logkv-zstd.jar",
-                    "plugins/micrometer/target/launcher/logkv-micrometer.jar",
-                    "server/target/launcher/logkv-server.jar",
-                    "cli/target/launcher/logkv-cli.jar");
+    /** The launcher's build directory, to which the paths of the jars are relative. */
+    private static final String BASE = "cli/target/launcher";
 
-    private static final List<String> LIBRARIES =
-            List.of(
-                    "cli/target/launcher/lib/picocli-4.jar",
-                    "cli/target/launcher/lib/netty-common-4.jar");
+    private static final List<String> CORE_JARS =
+            List.of("lib/logkv-cli-1.jar", "lib/logkv-1.jar", "lib/picocli-4.jar");
+
+    private static final List<String> SERVER_JARS =
+            List.of("lib/logkv-server-1.jar", "lib/logkv-1.jar", "lib/lucene-core-10.jar");
 
     private static final List<String> NODE_JARS =
-            List.of(
-                    "cluster/target/launcher/logkv-cluster.jar",
-                    "cli/target/launcher/lib/ratis-server-3.jar",
-                    "cli/target/launcher/lib/slf4j-api-2.jar");
+            List.of("lib/logkv-cluster-1.jar", "lib/ratis-server-3.jar", "lib/slf4j-api-2.jar");
 
-    private static final List<String> SCRIPT_JARS =
-            List.of(
-                    "plugins/lua/target/launcher/logkv-lua.jar",
-                    "cli/target/launcher/lib/infinispan-lua51-platform-1.jar");
+    private static final List<String> SCRIPT_JARS = List.of("lib/logkv-lua-1.jar");
 
     private static final List<String> STORAGE_JARS =
-            List.of(
-                    "plugins/s3/target/launcher/logkv-s3.jar",
-                    "plugins/encryption/target/launcher/logkv-encryption.jar",
-                    "cli/target/launcher/lib/sdk-core-2.5.jar",
-                    "cli/target/launcher/lib/utils-2.5.jar",
-                    "cli/target/launcher/lib/tink-1.jar");
+            List.of("lib/logkv-s3-1.jar", "lib/sdk-core-2.jar", "lib/slf4j-api-2.jar");
+
+    /** As in a real build, the lists overlap. */
+    private static final String LISTS =
+            """
+            jars_core='%1$s'
+            jars_server='%2$s'
+            jars_node='%3$s,%2$s'
+            jars_scripts='%2$s,%4$s'
+            jars_storage='%5$s'
+            """
+                    .formatted(
+                            String.join(",", CORE_JARS),
+                            String.join(",", SERVER_JARS),
+                            String.join(",", NODE_JARS),
+                            String.join(",", SCRIPT_JARS),
+                            String.join(",", STORAGE_JARS));
 
     private static final List<String> STAMPS =
             List.of("cli/target/launcher-core.stamp", "cli/target/launcher-all.stamp");
@@ -68,19 +69,23 @@ class LauncherTest {
         Files.copy(given.resolve("logkv"), checkout.resolve("logkv"));
         Files.copy(given.resolve(".mvn/fast-build.sh"), checkout.resolve(".mvn/fast-build.sh"));
         copyLauncherFiles(checkout.resolve("packaging"));
-        for (String jar : JARS) {
-            create(checkout.resolve(jar), "");
-        }
-        for (String jar :
-                Stream.of(LIBRARIES, NODE_JARS, SCRIPT_JARS, STORAGE_JARS)
-                        .flatMap(List::stream)
-                        .toList()) {
-            create(checkout.resolve(jar), "");
-        }
+        createBuild(BASE, "");
         for (String stamp : STAMPS) {
             create(checkout.resolve(stamp), "");
         }
         installJdk("jdk");
+    }
+
+    /** Creates the lists in a directory of the checkout, and their jars with the given content. */
+    private void createBuild(String directory, String content) throws IOException {
+        Path base = checkout.resolve(directory);
+        create(base.resolve("jars.list"), LISTS);
+        for (List<String> jars :
+                List.of(CORE_JARS, SERVER_JARS, NODE_JARS, SCRIPT_JARS, STORAGE_JARS)) {
+            for (String jar : jars) {
+                age(create(base.resolve(jar), content), 10);
+            }
+        }
     }
 
     /** Copies the directory {@code launcher} into a directory, and returns the copy. */
@@ -99,12 +104,7 @@ class LauncherTest {
         List<String> arguments = run(Map.of(), "get", "serve", "a b");
 
         assertThat(arguments).endsWith("get", "serve", "a b");
-        assertThat(modulePath(arguments))
-                .containsExactlyInAnyOrder(
-                        "engine/target/launcher/logkv.jar",
-                        "plugins/zstd/target/launcher/logkv-zstd.jar",
-                        "cli/target/launcher/logkv-cli.jar",
-                        "cli/target/launcher/lib/picocli-4.jar");
+        assertThat(modulePath(arguments)).isEqualTo(CORE_JARS);
     }
 
     @Test
@@ -112,10 +112,16 @@ class LauncherTest {
         for (String command : List.of("serve data", "--debug serve data")) {
             List<String> arguments = run(Map.of(), command.split(" "));
 
-            assertThat(modulePath(arguments)).containsAll(JARS).containsAll(LIBRARIES);
+            assertThat(modulePath(arguments)).containsAll(CORE_JARS).containsAll(SERVER_JARS);
+            assertThat(modulePath(arguments)).doesNotHaveDuplicates();
+            assertThat(entries(arguments, "-cp"))
+                    .doesNotHaveDuplicates()
+                    .doesNotContainAnyElementsOf(SERVER_JARS);
             assertThat(arguments)
                     .contains("-Dio.netty.noUnsafe=true", "-XX:+UseSerialGC", "-Xmn32m")
-                    .contains("-XX:CompileCommandFile=" + checkout.resolve("packaging/launcher/jit-commands"))
+                    .contains(
+                            "-XX:CompileCommandFile="
+                                    + checkout.resolve("packaging/launcher/jit-commands"))
                     .doesNotContain("-XX:TieredStopAtLevel=1");
         }
     }
@@ -129,7 +135,7 @@ class LauncherTest {
             assertThat(arguments).as(command).contains(unsafe);
             assertThat(entries(arguments, "-cp")).containsAll(NODE_JARS);
             assertThat(modulePath(arguments))
-                    .containsAll(JARS)
+                    .containsAll(SERVER_JARS)
                     .doesNotContainAnyElementsOf(NODE_JARS);
         }
         for (String command :
@@ -185,8 +191,8 @@ class LauncherTest {
 
     @Test
     void migrateAndRepair_getTheServersJars() throws Exception {
-        assertThat(modulePath(run(Map.of(), "repair"))).containsAll(JARS);
-        assertThat(modulePath(run(Map.of(), "--debug", "migrate"))).containsAll(JARS);
+        assertThat(modulePath(run(Map.of(), "repair"))).containsAll(SERVER_JARS);
+        assertThat(modulePath(run(Map.of(), "--debug", "migrate"))).containsAll(SERVER_JARS);
     }
 
     @Test
@@ -199,14 +205,14 @@ class LauncherTest {
                 .doesNotContain("-XX:+UseSerialGC", "-Xmn32m");
     }
 
-    /** Returns the entries of the module path, relative to the checkout. */
+    /** Returns the entries of the module path, relative to the build directory. */
     private List<String> modulePath(List<String> arguments) {
         return entries(arguments, "-p");
     }
 
     private List<String> entries(List<String> arguments, String option) {
         return Stream.of(arguments.get(arguments.indexOf(option) + 1).split(":"))
-                .map(entry -> checkout.relativize(Path.of(entry)).toString())
+                .map(entry -> checkout.resolve(BASE).relativize(Path.of(entry)).toString())
                 .toList();
     }
 
@@ -216,20 +222,28 @@ class LauncherTest {
         installMaven("echo no build here; exit 1");
         age(create(checkout.resolve("pom.xml"), ""), 30);
         age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
-        for (String jar :
-                Stream.of(JARS, LIBRARIES, NODE_JARS, SCRIPT_JARS, STORAGE_JARS)
-                        .flatMap(List::stream)
-                        .toList()) {
-            age(create(checkout.resolve(jar.replace("/launcher/", "/")), "by hand"), 10);
-        }
+        createBuild("cli/target", "by hand");
 
         assertThat(run(Map.of(), "get", "a")).endsWith("get", "a");
         assertThat(run(Map.of(), "serve", "--scripts")).endsWith("serve", "--scripts");
-        assertThat(checkout.resolve(JARS.getFirst())).hasContent("by hand");
-        assertThat(checkout.resolve(LIBRARIES.getFirst())).hasContent("by hand");
+        assertThat(checkout.resolve(BASE).resolve(CORE_JARS.getFirst())).hasContent("by hand");
+        assertThat(checkout.resolve(BASE).resolve(CORE_JARS.getLast())).hasContent("by hand");
 
         deleteStamps();
         age(checkout.resolve("pom.xml"), 15);
+        assertThat(start(Map.of(), "get", "a")).isEqualTo(1);
+        assertThat(Files.readString(temp.resolve("out"))).contains("no build here");
+    }
+
+    @Test
+    void jars_ofAManualBuildThatOmittedAModule_areNotTaken() throws Exception {
+        deleteStamps();
+        installMaven("echo no build here; exit 1");
+        age(create(checkout.resolve("pom.xml"), ""), 30);
+        age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
+        createBuild("cli/target", "by hand");
+        age(checkout.resolve("cli/target/lib/logkv-1.jar"), 25);
+
         assertThat(start(Map.of(), "get", "a")).isEqualTo(1);
         assertThat(Files.readString(temp.resolve("out"))).contains("no build here");
     }
@@ -243,17 +257,10 @@ class LauncherTest {
                 echo "$*" >>calls
                 echo '[INFO] --- compiler:3:compile (default-compile) @ logkv-cli ---'
                 mkdir -p cli/target/launcher/lib
-                for jar in %s; do [ -f $jar ] || echo "$*" >$jar; done
-                case $* in *launcher=all*) touch %s %s ;; esac
-                """
-                        .formatted(
-                                String.join(" ", JARS),
-                                NODE_JARS.getFirst(),
-                                SCRIPT_JARS.getFirst()
-                                        + " "
-                                        + STORAGE_JARS.get(0)
-                                        + " "
-                                        + STORAGE_JARS.get(1)));
+                cp jars.list cli/target/launcher
+                [ -f cli/target/launcher/lib/first ] || echo "$*" >cli/target/launcher/lib/first
+                """);
+        create(checkout.resolve("jars.list"), LISTS);
 
         assertThat(run(Map.of(), "demo")).contains("logkv: compiling logkv-cli");
         for (String command : List.of("cluster status", "demo --cluster", "serve d", "get a")) {
@@ -266,14 +273,15 @@ class LauncherTest {
                 .satisfiesExactly(
                         first -> assertThat(first).contains("-Dlogkv.launcher=core"),
                         second -> assertThat(second).contains("-Dlogkv.launcher=all"));
-        assertThat(checkout.resolve(JARS.getFirst())).content().contains("launcher=core");
+        assertThat(checkout.resolve(BASE).resolve("lib/first")).content().contains("launcher=core");
     }
 
     @Test
     void build_ofTheExtensions_leavesTheJarOfARunningCommandIntact() throws Exception {
         Files.delete(checkout.resolve(STAMPS.getLast()));
-        Path jar = create(checkout.resolve(JARS.getLast()), "old");
-        installMaven("echo new >" + JARS.getLast());
+        String name = BASE + "/" + CORE_JARS.getFirst();
+        Path jar = create(checkout.resolve(name), "old");
+        installMaven("echo new >" + name);
 
         try (var open = Files.newInputStream(jar)) {
             run(Map.of(), "serve");
@@ -318,7 +326,8 @@ class LauncherTest {
         installJdk("older");
         installJdk("jdk");
         Path link = Files.createSymbolicLink(temp.resolve("current"), temp.resolve("jdk"));
-        Files.writeString(checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + link + "'\n");
+        Files.writeString(
+                checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + link + "'\n");
         assertThat(run(Map.of())).startsWith("jdk");
 
         Files.delete(link);
@@ -347,7 +356,8 @@ class LauncherTest {
                                 + name
                                 + " \"$LC_ALL\" \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        Files.writeString(checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + home + "'\n");
+        Files.writeString(
+                checkout.resolve("packaging/launcher/find-jdk25.sh"), "echo '" + home + "'\n");
     }
 
     /** Returns the lines that the JVM prints. */
