@@ -13,13 +13,13 @@ final class StaticInitializers {
     private static final List<String> CLASSES =
             List.of(
                     "dev.logkv.ProgressListener",
+                    "dev.logkv.engine.base.encoding.ScratchArrays",
                     "dev.logkv.engine.base.entry.RangeDeletions",
                     "dev.logkv.engine.base.fs.DirectReader",
                     "dev.logkv.engine.base.fs.DiskReader",
                     "dev.logkv.engine.log.MappedStores",
                     "dev.logkv.engine.log.recovery.LogSink",
                     "dev.logkv.engine.table.DeletionsSection",
-                    "dev.logkv.engine.table.ScratchArrays",
                     "dev.logkv.engine.tree.version.NumberedFile",
                     "dev.logkv.engine.tree.version.Run",
                     "dev.logkv.engine.tree.version.VersionBuilder");

@@ -25,7 +25,7 @@ class CompiledAloneTest {
     private static final int TAKEN_IN_MAX = 325;
 
     @ParameterizedTest
-    @CsvSource({"read/ReadPath, scan", "log/Segment, append", "memtable/Memtable, add"})
+    @CsvSource({"store/read/ReadPath, scan", "log/Segment, append", "memtable/Memtable, add"})
     void method_isTooLongForCallers(String type, String name) throws IOException {
         String file = "/dev/logkv/engine/" + type + ".class";
         try (InputStream bytes = Objects.requireNonNull(ReadPath.class.getResourceAsStream(file))) {

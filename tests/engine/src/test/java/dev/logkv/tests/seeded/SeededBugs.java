@@ -43,13 +43,13 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "synced writes are acknowledged without a force",
-                        "write/Appender.java",
+                        "store/write/Appender.java",
                         "measures.sync(\"write\"); try { log.fsync();",
                         "measures.sync(\"write\"); try { log.unsyncedBytes();",
                         "crash puts, durable"),
                 SeededBug.of(
                         "synced writes are visible before they are forced",
-                        "write/DurableWrites.java",
+                        "store/write/DurableWrites.java",
                         "appender.fsyncStaged();",
                         """
                         state.publish(log.nextSequence() - 1);
@@ -134,7 +134,7 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "what is written after a bulk load counts as older",
-                        "write/ActiveSegment.java",
+                        "store/write/ActiveSegment.java",
                         "LogAnchor anchor = log.nextAfterLoad(sequence + 1);",
                         "LogAnchor anchor = log.nextAfterLoad(log.nextSequence());",
                         "model"));
@@ -228,7 +228,7 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "an edit is not forced",
-                        "version/ManifestFile.java",
+                        "tree/version/ManifestFile.java",
                         """
                         file.fsync();
                         end += record.length;\
@@ -237,7 +237,7 @@ public final class SeededBugs {
                         "crash flushes"),
                 SeededBug.of(
                         "a manifest gets its name before its bytes are durable",
-                        "version/ManifestFile.java",
+                        "tree/version/ManifestFile.java",
                         """
                         file.fsync();
                         directory.rename\
@@ -246,13 +246,13 @@ public final class SeededBugs {
                         "crash create a store"),
                 SeededBug.of(
                         "the name of a new manifest is not synced",
-                        "version/ManifestFile.java",
+                        "tree/version/ManifestFile.java",
                         "directory.sync();",
                         "",
                         "crash create a store"),
                 SeededBug.of(
                         "the old manifest is deleted before there is a new one",
-                        "version/Manifest.java",
+                        "tree/version/Manifest.java",
                         "lastFile++;",
                         """
                         for (String name : older) {
@@ -265,7 +265,7 @@ public final class SeededBugs {
                         "crash closed and opened"),
                 SeededBug.of(
                         "a force of an edit that fails is ignored",
-                        "version/ManifestFile.java",
+                        "tree/version/ManifestFile.java",
                         """
                         file.fsync();
                         end += record.length;\
@@ -290,13 +290,13 @@ public final class SeededBugs {
                         "faults tables closed and opened"),
                 SeededBug.of(
                         "an edit's checksum is not looked at",
-                        "version/ManifestScanner.java",
+                        "tree/version/ManifestScanner.java",
                         "return expected == actual",
                         "return expected == actual || length > 0",
                         "damage of the manifest"),
                 SeededBug.of(
                         "damage in the middle of a manifest is taken for its end",
-                        "version/ManifestScanner.java",
+                        "tree/version/ManifestScanner.java",
                         "if (isRecordAfter()) {",
                         "if (isRecordAfter() && end < 0) {",
                         "damage of the manifest"));
@@ -313,7 +313,7 @@ public final class SeededBugs {
                         "crash flushes"),
                 SeededBug.of(
                         "the name of a new table is not synced before the manifest lists it",
-                        "tree/TableSet.java",
+                        "store/background/TableSet.java",
                         """
                             directory.sync();
                         } catch (Throwable failure) {
@@ -326,7 +326,7 @@ public final class SeededBugs {
                         "crash flushes"),
                 SeededBug.of(
                         "merged tables are deleted before the edit is durable",
-                        "tree/TableSet.java",
+                        "store/background/TableSet.java",
                         """
                         try {
                             manifest.install(outcome.edit());\
@@ -351,14 +351,14 @@ public final class SeededBugs {
                         "damage of tables"),
                 SeededBug.of(
                         "older runs are read before newer ones",
-                        "read/KeySearch.java",
+                        "store/read/KeySearch.java",
                         "runs[i].tableFor(",
                         "runs[runs.length - 1 - i].tableFor(",
                         "crash flushes",
                         "crash merges down the levels"),
                 SeededBug.of(
                         "a get does not see range deletions in tables",
-                        "read/KeySearch.java",
+                        "store/read/KeySearch.java",
                         "written < covering",
                         "written < covering - Long.MAX_VALUE",
                         "model",
@@ -370,35 +370,35 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a tombstone goes though something older lies below",
-                        "compaction/Retention.java",
+                        "tree/compaction/Retention.java",
                         "boolean settled = nothingBelow && stripe == 0;",
                         "boolean settled = stripe == 0;",
                         "crash merges down the levels",
                         "model"),
                 SeededBug.of(
                         "an expired value goes though something older lies below",
-                        "compaction/Retention.java",
+                        "tree/compaction/Retention.java",
                         "return settled ? Fate.EXPIRED : Fate.KEPT_AS_TOMBSTONE;",
                         "return Fate.EXPIRED;",
                         "model",
                         "crash expired in tables"),
                 SeededBug.of(
                         "snapshots are not respected",
-                        "compaction/Retention.java",
+                        "tree/compaction/Retention.java",
                         "stripe == lastStripe && stripe < stripes.count()",
                         "stripe < stripes.count()",
                         "crash merged under snapshots",
                         "model"),
                 SeededBug.of(
                         "what a range deletion covers is kept when the deletion goes",
-                        "compaction/Retention.java",
+                        "tree/compaction/Retention.java",
                         "if (anyDeletions && stripe < stripes.count() && isCovered(operation, sequence, stripe)) {",
                         "if (anyDeletions && stripe > stripes.count() && isCovered(operation, sequence, stripe)) {",
                         "crash ranges deleted",
                         "model"),
                 SeededBug.of(
                         "a merge forgets to choose again when a source has ended",
-                        "entry/MergingCursor.java",
+                        "base/entry/MergingCursor.java",
                         """
                         size--;
                         second = 0;\
@@ -413,7 +413,7 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a segment is not forced before tables point to it",
-                        "tree/FlushTask.java",
+                        "store/background/FlushTask.java",
                         "if (flusher.leavesValuesIn(source)) { writePath.fsyncSealed(segment); }",
                         "",
                         "crash large values",
@@ -429,7 +429,7 @@ public final class SeededBugs {
                         "crash large values"),
                 SeededBug.of(
                         "a segment of the log is used again although tables point to it",
-                        "tree/TableSet.java",
+                        "store/background/TableSet.java",
                         "boolean stays = segments.isOpen(number);",
                         "boolean stays = segments.isOpen(number) && number < 0;",
                         "model",
@@ -442,20 +442,20 @@ public final class SeededBugs {
                         "crash large values"),
                 SeededBug.of(
                         "a segment that values were moved out of goes while readers have it",
-                        "write/Reclaimer.java",
+                        "store/write/Reclaimer.java",
                         "case Retired.Values values -> view.holds(values.segment());",
                         "case Retired.Values values -> view.holds(values.segment()) && view.version() == null;",
                         "model#4"),
                 SeededBug.of(
                         "a segment with a single value left goes",
-                        "version/VersionBuilder.java",
+                        "tree/version/VersionBuilder.java",
                         "if (count > 0) {",
                         "if (count > 1) {",
                         "crash large values",
                         "model"),
                 SeededBug.of(
                         "a moved value is read where it was",
-                        "compaction/ValueOutput.java",
+                        "tree/compaction/ValueOutput.java",
                         "table.addSeparated(operation, sequence, target.id(), moved, checksum);",
                         "table.addSeparated(operation, sequence, target.id(), offset, checksum);",
                         "crash large values",
@@ -473,44 +473,44 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "only the keys that a transaction has read are checked, not the ranges",
-                        "read/ReadSet.java",
+                        "store/read/ReadSet.java",
                         "return keys.contains(key) || ranges.contains(key);",
                         "return keys.contains(key);",
                         "transactions"),
                 SeededBug.of(
                         "a transaction is not checked against the batches of its own group",
-                        "write/Commit.java",
+                        "store/write/Commit.java",
                         "return !reads.isEmpty() && staged.keys().mayChange(reads);",
                         "return false;",
                         "transactions"),
                 SeededBug.of(
                         "tables are not asked for what has changed",
-                        "read/ConflictChecker.java",
+                        "store/read/ConflictChecker.java",
                         "|| inTables(view, reads, since)",
                         "",
                         "transactions"),
                 SeededBug.of(
                         "merges do not know of transactions",
-                        "read/Readers.java",
+                        "store/read/Readers.java",
                         "all.add(Math.min(pin.sequence, visible));",
                         "all.add(pin.millis == Pin.NONE ? pin.sequence : visible);",
                         "transactions"),
                 SeededBug.of(
                         "a compaction misses the snapshots behind a closed reader",
-                        "read/Readers.java",
+                        "store/read/Readers.java",
                         "newest[at] = pin.older;",
                         "newest[at] = pin.older != null && pin.older.view == null ? null : pin.older;",
                         "model"),
                 SeededBug.of(
                         "a view is freed under a cursor",
-                        "read/Readers.java",
+                        "store/read/Readers.java",
                         "pin.view != null && live.add(pin.view)",
                         "pin.view != null && pin.watch == null && live.add(pin.view)",
                         "model",
                         "cursors"),
                 SeededBug.of(
                         "merges drop what has expired since a transaction began",
-                        "read/Readers.java",
+                        "store/read/Readers.java",
                         "visit(pin -> earliest[0] = Math.min(earliest[0], pin.millis));",
                         "",
                         "transactions"),
@@ -527,19 +527,19 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "the log is not forced before it is copied",
-                        "copy/Checkpointer.java",
+                        "store/checkpoint/Checkpointer.java",
                         "groupCommit.sync();",
                         "",
                         "crash copied while open"),
                 SeededBug.of(
                         "the copy of the last segment is not forced",
-                        "copy/NewStore.java",
+                        "store/checkpoint/NewStore.java",
                         "copies.fsync(last::fsync);",
                         "",
                         "crash copied while open"),
                 SeededBug.of(
                         "the names of copied files are not synced",
-                        "copy/NewStore.java",
+                        "store/checkpoint/NewStore.java",
                         "copies.fsync(target::sync);",
                         "",
                         "crash copied while open"));
@@ -550,7 +550,7 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a segment that is held is not forced before its flush is installed",
-                        "tree/FlushTask.java",
+                        "store/background/FlushTask.java",
                         "if (finished.isHeldNow()) {",
                         "if (segment == null) {",
                         "holds"),

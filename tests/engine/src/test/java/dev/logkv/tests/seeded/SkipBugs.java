@@ -16,43 +16,43 @@ final class SkipBugs {
         return List.of(
                 SeededBug.of(
                         "a scan skips entries that are newer than the hint",
-                        "read/LiveEntries.java",
+                        "store/read/LiveEntries.java",
                         "merge.skip(gap.end(reversed), gap.sequence, firstHidden)",
                         "merge.skip(gap.end(reversed), Long.MAX_VALUE, firstHidden)",
                         CRASH),
                 SeededBug.of(
                         "a hint is used before its expiry time",
-                        "read/GapTracker.java",
+                        "store/read/GapTracker.java",
                         "gap != null && gap.expiryMillis <= nowMillis",
                         "gap != null",
                         MODEL),
                 SeededBug.of(
                         "a wider hint forgets the expiry time of one that it replaces",
-                        "read/GapTracker.java",
+                        "store/read/GapTracker.java",
                         "reliesOn(gap.expiryMillis);",
                         "",
                         MODEL),
                 SeededBug.of(
                         "entries whose sequence numbers were zeroed count as older than a hint",
-                        "read/TableRun.java",
+                        "store/read/TableRun.java",
                         "Math.max(properties.sequenceMax(), zeroed)",
                         "properties.sequenceMax()",
                         MODEL),
                 SeededBug.of(
                         "a tombstone is skipped without what it shadows",
-                        "entry/MergingCursor.java",
+                        "base/entry/MergingCursor.java",
                         "reached = BucketKey.boundBefore(source.operation, reversed);",
                         "",
                         "range compaction"),
                 SeededBug.of(
                         "a snapshot uses hints that are newer than itself",
-                        "read/ReadPath.java",
+                        "store/read/ReadPath.java",
                         "fork == null ? state.view().hints : fork",
                         "state.view().hints",
                         CRASH),
                 SeededBug.of(
                         "a hint is derived from a transaction's own deletions",
-                        "read/LiveEntries.java",
+                        "store/read/LiveEntries.java",
                         """
                         gaps.endBefore(current);
                         hidden.passed(current, 1);\
@@ -73,7 +73,7 @@ final class SkipBugs {
                         TRANSACTIONS),
                 SeededBug.of(
                         "a hint covers the keys that a seek jumps over",
-                        "read/LiveEntries.java",
+                        "store/read/LiveEntries.java",
                         "gaps.jumpedTo(bound);",
                         "gaps.jumpedTo(BucketKey.boundBefore(current, !reversed));",
                         CURSORS),
@@ -85,19 +85,19 @@ final class SkipBugs {
                         "transactions"),
                 SeededBug.of(
                         "a reversed seek steps as if it were a forward one",
-                        "entry/MergingCursor.java",
+                        "base/entry/MergingCursor.java",
                         "(Long.compareUnsigned(source.prefix, prefix) < 0) != reversed",
                         "Long.compareUnsigned(source.prefix, prefix) < 0",
                         CURSORS),
                 SeededBug.of(
                         "the rest of a split hint takes the newer sequence number",
-                        "read/Gaps.java",
+                        "store/read/Gaps.java",
                         ".withPart(old, gap.to, old.to)",
                         ".withPart(gap, gap.to, old.to)",
                         MODEL),
                 SeededBug.of(
                         "eviction widens the hints that it keeps",
-                        "read/Gaps.java",
+                        "store/read/Gaps.java",
                         "kept.withPart(gap, gap.from, gap.to)",
                         "kept.withPart(gap, gap.from, gap.to.successor())",
                         MODEL),
@@ -115,19 +115,19 @@ final class SkipBugs {
                         MODEL),
                 SeededBug.of(
                         "the lookup of a key with many versions ignores the snapshot",
-                        "read/LiveEntries.java",
-                        "key.bucket(), key.key(), visible,",
-                        "key.bucket(), key.key(), Long.MAX_VALUE,",
+                        "store/read/LiveEntries.java",
+                        "key.bucket(), key.key(), visible)",
+                        "key.bucket(), key.key(), Long.MAX_VALUE)",
                         MODEL),
                 SeededBug.of(
                         "merging groups of range deletions loses the older group",
-                        "entry/RangeDeletionLog.java",
+                        "base/entry/RangeDeletionLog.java",
                         "members.addAll(older.sorted().all());",
                         "",
                         MODEL),
                 SeededBug.of(
                         "a hint inside a skipped one forgets that one's expiry time",
-                        "read/GapTracker.java",
+                        "store/read/GapTracker.java",
                         "skippedEntries = 0;",
                         "skippedEntries = 0; expiryMillis = Long.MIN_VALUE;",
                         MODEL));

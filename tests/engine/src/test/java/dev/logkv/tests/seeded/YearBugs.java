@@ -11,7 +11,7 @@ final class YearBugs {
         return List.of(
                 SeededBug.of(
                         "one corrupt block stops all compaction",
-                        "tree/CompactionTask.java",
+                        "store/background/CompactionTask.java",
                         "&& containment.contain(cause)) {",
                         "&& false) {",
                         "corruption"),
@@ -52,7 +52,7 @@ final class YearBugs {
                         "true"),
                 bug(
                         "backups stop after a repair",
-                        "admin/StoreRepair.java",
+                        "store/admin/StoreRepair.java",
                         "StoreIds.repaired(inventory.storeId(), settings.storeId())",
                         "settings.storeId()"),
                 bug(
@@ -62,13 +62,13 @@ final class YearBugs {
                         "false"),
                 SeededBug.of(
                         "a feed keeps reading a replaced file",
-                        "feed/FeedReader.java",
+                        "store/feed/FeedReader.java",
                         "isInDoubt |= batches.refresh();",
                         "",
                         "feeds"),
                 bug(
                         "a feed misses the last batch of a dead writer",
-                        "feed/FeedReader.java",
+                        "store/feed/FeedReader.java",
                         "&& batches.syncAbandonedTail(directory, nowMillis)",
                         "&& false"),
                 bug(
