@@ -40,21 +40,31 @@ set "_LOGKV_ARGUMENTS=cut"
 set _LOGKV_ARGUMENTS=%* #end
 
 rem A command that may need the cluster or S3 gets the whole directory, because cmd.exe limits a line to 8191
-rem characters. The others get their lists of jars.
+rem characters. The others get their lists of jars as modules: on the class path, the command line's
+rem manifest would add all the other jars.
 setlocal EnableDelayedExpansion
 for /f "usebackq eol=# tokens=1,2 delims='=" %%a in ("!lists!") do set "%%a=%%b"
 set "command="
 for /f %%c in ("!_LOGKV_ARGUMENTS!") do set "command=%%~c"
 set "needed=!jars_core!"
-for %%c in (cluster migrate repair) do if "!command!"=="%%c" set "needed=!jars_core!,!jars_server!"
-set "class_path="
-for %%j in (%needed%) do set "class_path=!class_path!;!jars!\%%~nxj"
-for %%c in (--debug serve compact demo backup backups restore) do if "!command!"=="%%c" set "class_path=;!jars!\*"
+set "options=--enable-native-access=dev.logkv.cli,org.jline.terminal.ffm,com.github.luben.zstd_jni -m dev.logkv.cli/dev.logkv.cli.Main"
+for %%c in (cluster migrate repair) do if "!command!"=="%%c" (
+    set "needed=!jars_core!,!jars_server!"
+    set "options=--add-modules=dev.logkv.server,java.logging,jdk.management !options!"
+)
+set "kind=-p"
+set "jar_path="
+for %%j in (%needed%) do set "jar_path=!jar_path!;!jars!\%%~nxj"
+for %%c in (--debug serve compact demo backup backups restore) do if "!command!"=="%%c" (
+    set "kind=-cp"
+    set "jar_path=;!jars!\*"
+    set "options=--enable-native-access=ALL-UNNAMED dev.logkv.cli.Main"
+)
 setlocal DisableDelayedExpansion
 
-"%java%" --enable-native-access=ALL-UNNAMED -Xlog:disable ^
+"%java%" -Xlog:disable ^
  "@%parts%\common.args" "@%parts%\server.args" "@%parts%\node.args" "@%parts%\storage.args" ^
- %LOGKV_JAVA_OPTIONS% -cp "%class_path:~1%" dev.logkv.cli.Main
+ %LOGKV_JAVA_OPTIONS% %kind% "%jar_path:~1%" %options%
 exit /b %errorlevel%
 
 rem The option prints a line such as "openjdk 25.0.1+8", and starts no JVM.

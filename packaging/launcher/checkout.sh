@@ -59,6 +59,8 @@ take_build() {
     done
     discard_jars
     mkdir -p "$base/lib" && (cd "$state" && cp "$@" "$base/lib" && cp jars.list "$lists") || return 1
+    # The benchmarks take the engine of a checkout from where 'build' leaves it.
+    mkdir -p "$root/engine/$output" && cp "$root/engine/target/logkv.jar" "$root/engine/$output" || return 1
     make_caches >/dev/null 2>&1 </dev/null || return 1
     touch -r "$begun" "$core_stamp" "$all_stamp"
 }
