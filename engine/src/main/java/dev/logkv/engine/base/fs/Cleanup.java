@@ -42,11 +42,6 @@ public final class Cleanup {
         }
     }
 
-    /** Returns the first failure, or null. */
-    public @Nullable Throwable failure() {
-        return failure;
-    }
-
     /** Throws the first failure, if there is one. */
     public void finish() throws IOException {
         if (failure instanceof IOException e) {

@@ -1,7 +1,6 @@
 package dev.logkv.engine.base.fs;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -9,30 +8,7 @@ import java.lang.foreign.MemorySegment;
  * DirectoryLock#check}. Writes through a mapping and {@link #clear} are not checked, but the next
  * fsync fails.
  */
-final class GuardedFile implements StoreFile {
-
-    private final StoreFile file;
-    private final DiskDirectory directory;
-
-    GuardedFile(StoreFile file, DiskDirectory directory) {
-        this.file = file;
-        this.directory = directory;
-    }
-
-    @Override
-    public String name() {
-        return file.name();
-    }
-
-    @Override
-    public boolean isCurrent() throws IOException {
-        return file.isCurrent();
-    }
-
-    @Override
-    public long size() throws IOException {
-        return file.size();
-    }
+record GuardedFile(StoreFile file, DiskDirectory directory) implements ForwardingFile {
 
     @Override
     public void allocate(long from, long to) throws IOException {
@@ -42,11 +18,6 @@ final class GuardedFile implements StoreFile {
         } catch (IOException e) {
             throw explained(e);
         }
-    }
-
-    @Override
-    public void clear(long from, long to) throws IOException {
-        file.clear(from, to);
     }
 
     @Override
@@ -75,19 +46,9 @@ final class GuardedFile implements StoreFile {
     }
 
     @Override
-    public long read(long offset, MemorySegment target) throws IOException {
-        return file.read(offset, target);
-    }
-
-    @Override
     public void fsync() throws IOException {
         file.fsync();
         directory.checkHeld();
-    }
-
-    @Override
-    public boolean fsyncCoversMappings() {
-        return file.fsyncCoversMappings();
     }
 
     @Override
@@ -100,20 +61,5 @@ final class GuardedFile implements StoreFile {
     public void fsyncFirst(MemorySegment mapping, long bytes) throws IOException {
         file.fsyncFirst(mapping, bytes);
         directory.checkHeld();
-    }
-
-    @Override
-    public MemorySegment map(long bytes, boolean writable, Arena arena) throws IOException {
-        return file.map(bytes, writable, arena);
-    }
-
-    @Override
-    public void unload(MemorySegment mapping) {
-        file.unload(mapping);
-    }
-
-    @Override
-    public void close() throws IOException {
-        file.close();
     }
 }

@@ -6,40 +6,16 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /** A read-only file of a {@link SalvageDirectory}, whose unreadable pages read as zeros. */
-final class SalvageFile implements StoreFile {
+record SalvageFile(StoreFile file, boolean isSearched, SalvageDirectory.Listener listener)
+        implements ForwardingFile {
 
     /** The unit in which unreadable data is replaced with zeros. */
     private static final int PAGE_BYTES = 4 << 10;
 
     private static final MemorySegment ZEROS = MemorySegment.ofArray(new byte[PAGE_BYTES]);
 
-    private final StoreFile file;
-    private final boolean isSearched;
-    private final SalvageDirectory.Listener listener;
-
-    SalvageFile(StoreFile file, boolean isSearched, SalvageDirectory.Listener listener) {
-        this.file = file;
-        this.isSearched = isSearched;
-        this.listener = listener;
-    }
-
     private IllegalStateException refusal() {
         return new IllegalStateException(name() + " was opened for reading only");
-    }
-
-    @Override
-    public String name() {
-        return file.name();
-    }
-
-    @Override
-    public boolean isCurrent() throws IOException {
-        return file.isCurrent();
-    }
-
-    @Override
-    public long size() throws IOException {
-        return file.size();
     }
 
     @Override
@@ -105,6 +81,14 @@ final class SalvageFile implements StoreFile {
     }
 
     @Override
+    public void clear(long from, long to) {
+        throw refusal();
+    }
+
+    @Override
+    public void unload(MemorySegment mapping) {} // it may be a copy
+
+    @Override
     public void extend(long bytes) {
         throw refusal();
     }
@@ -120,11 +104,6 @@ final class SalvageFile implements StoreFile {
     }
 
     @Override
-    public boolean fsyncCoversMappings() {
-        return file.fsyncCoversMappings();
-    }
-
-    @Override
     public void fsync(MemorySegment stored) {
         throw refusal();
     }
@@ -132,10 +111,5 @@ final class SalvageFile implements StoreFile {
     @Override
     public void fsyncFirst(MemorySegment mapping, long bytes) {
         throw refusal();
-    }
-
-    @Override
-    public void close() throws IOException {
-        file.close();
     }
 }
