@@ -14,7 +14,6 @@ import dev.logkv.cluster.replica.ShardReplica;
 import dev.logkv.cluster.replica.ShardResources;
 import dev.logkv.cluster.replica.TermCheck;
 import dev.logkv.server.spi.NodeSettings;
-import dev.logkv.server.spi.OldTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -54,7 +53,6 @@ final class LocalShards {
         this.clock = clock;
         this.listener = listener;
         Resources stores = Resources.own(settings.memoryBytes());
-        OldTables.keepWhile(stores, () -> !view.placement().allowsNewTables());
         resources =
                 new ShardResources(
                         raft,

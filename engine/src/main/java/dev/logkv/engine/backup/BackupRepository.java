@@ -74,30 +74,8 @@ public final class BackupRepository {
      * @param scheduler provides the threads for file I/O
      * @param clock timestamps the backups
      * @param random generates the branch ids of restored stores
-     * @param path the repository's directory
      */
     public BackupRepository(
-            FileSystem fileSystem,
-            Scheduler scheduler,
-            InstantSource clock,
-            RandomGenerator random,
-            Path path) {
-        this(fileSystem, scheduler, clock, random, new RepositorySite.Local(path));
-    }
-
-    /**
-     * Creates a handle on a repository in an object store. The file system is that of the stores.
-     */
-    public BackupRepository(
-            FileSystem fileSystem,
-            Scheduler scheduler,
-            InstantSource clock,
-            RandomGenerator random,
-            BackupStorage storage) {
-        this(fileSystem, scheduler, clock, random, new RepositorySite.Remote(storage));
-    }
-
-    private BackupRepository(
             FileSystem fileSystem,
             Scheduler scheduler,
             InstantSource clock,

@@ -419,11 +419,6 @@ public final class Memtable implements AutoCloseable {
         return firstSequence;
     }
 
-    /** Returns the log segment that this memtable's offsets refer to. */
-    public MemorySegment log() {
-        return log;
-    }
-
     /** Frees the memory. The log segment stays open, because this memtable does not own it. */
     @Override
     public void close() {

@@ -151,14 +151,7 @@ final class StoreAssembly {
         TreeTools tools =
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
         StoreResources resources = StoreResources.of(options.resources());
-        DiskBudget diskBudget =
-                new DiskBudget(
-                        directory,
-                        options,
-                        tables,
-                        state,
-                        () -> resources.hasOldReaders() ? tools.forOldReaders() : tools,
-                        finished);
+        DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
         GarbageMeter garbage = new GarbageMeter(state, scheduler, manifest.hashSeed());
         Throttle throttle =

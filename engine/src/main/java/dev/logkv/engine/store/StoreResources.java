@@ -6,7 +6,6 @@ import dev.logkv.engine.base.task.EngineThreads;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.SharedMemory;
 import java.lang.foreign.Arena;
-import java.util.function.BooleanSupplier;
 
 /**
  * The implementation of {@link Resources}: the background threads, the memtable memory and the
@@ -28,7 +27,6 @@ public final class StoreResources implements Resources {
     private final MemoryAllocator memory;
     private final ReadResources reads;
     private final long memoryBudget;
-    private volatile BooleanSupplier hasOldReaders = () -> false;
 
     private StoreResources(EngineThreads threads, long memoryBudget) {
         this.threads = threads;
@@ -79,17 +77,5 @@ public final class StoreResources implements Resources {
     @Override
     public String toString() {
         return this == SHARED ? "shared" : "own(" + memoryBudget + ")";
-    }
-
-    /**
-     * Makes the stores that share some resources write tables for release 0.8.0, while a condition
-     * holds.
-     */
-    public static void keepOldTables(Resources resources, BooleanSupplier condition) {
-        of(resources).hasOldReaders = condition;
-    }
-
-    boolean hasOldReaders() {
-        return hasOldReaders.getAsBoolean();
     }
 }

@@ -39,7 +39,6 @@ record LocatorLayout(int slotBytes, int lineKeys, int blockBits, int offsetBits)
 
     private static final int BLOCK_SHIFT = 16;
     private static final long ONE_BLOCK = 1L << BLOCK_SHIFT;
-    private static final int OFFSET_MASK = 0xffff;
 
     /** The layout of format version 1, with a load factor of three quarters. */
     static final LocatorLayout WIDE = new LocatorLayout(Long.BYTES, 6, BLOCK_BITS_MAX, BLOCK_SHIFT);
@@ -79,10 +78,6 @@ record LocatorLayout(int slotBytes, int lineKeys, int blockBits, int offsetBits)
 
     static int block(long place) {
         return (int) (place >> BLOCK_SHIFT);
-    }
-
-    static int offset(long place) {
-        return (int) place & OFFSET_MASK;
     }
 
     /** Returns the tag of a hash: its lower bits. */

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param blockBytes the largest size of a data block, 256 to 32,768 bytes, of which at most 8,192
  *     are used; a larger entry gets a larger block to itself
  * @param compressor the block compressor, or null for no compression
- * @param version the format version: 4, or 3 with a compressor other than the built-in one, or 1 or
- *     2 {@linkplain #forOldReaders for old readers}
+ * @param version the format version: 4, or 3 with a compressor other than the built-in one
  * @param isCold whether the tables will not fit into memory
  * @param helpers runs an action on another thread if a core is idle, and otherwise drops it
  * @param mayTrain whether a table of version 3 may get dictionaries
@@ -90,24 +89,6 @@ public record TableSettings(
                 storeId, hashSeed, bytes, compressor, version, true, helpers, mayTrain);
     }
 
-    /**
-     * Returns the settings for tables that release 0.8.0 can read. They have no pieces, so their
-     * blocks are small.
-     */
-    public TableSettings forOldReaders() {
-        return hasPieces()
-                ? new TableSettings(
-                        storeId,
-                        hashSeed,
-                        Math.min(blockBytes, COLD_BLOCK_BYTES),
-                        compressor,
-                        compressor == null ? TableHeader.PLAIN : TableHeader.PACKED,
-                        isCold,
-                        helpers,
-                        mayTrain)
-                : this;
-    }
-
     /** Returns a copy of these settings with an executor that helps to compress blocks. */
     public TableSettings helpedBy(Executor others) {
         return new TableSettings(
@@ -120,14 +101,6 @@ public record TableSettings(
     public TableSettings withoutTraining() {
         return new TableSettings(
                 storeId, hashSeed, blockBytes, compressor, version, isCold, helpers, false);
-    }
-
-    /**
-     * Returns whether rewriting an {@linkplain Table#isOutdated outdated} table brings it up to
-     * date.
-     */
-    public boolean isCurrent() {
-        return version >= TableHeader.WITH_DICTIONARIES;
     }
 
     boolean hasPieces() {

@@ -2,13 +2,11 @@ package dev.logkv.engine.tool;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.Resources;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.base.fs.DiskFileSystem;
 import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.base.fs.SharingViolations;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.engine.store.StoreResources;
 import dev.logkv.engine.store.admin.OtherDatabase;
 import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.tree.version.ManifestFiles;
@@ -20,7 +18,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,13 +104,5 @@ public final class EngineTools {
     /** Returns whether a repair has made a store, whose entries may then contradict each other. */
     public static boolean isRepaired(LogKV store) {
         return StoreIds.isRepaired(store.storeId());
-    }
-
-    /**
-     * Makes the stores that share some resources write tables for release 0.8.0, while a condition
-     * holds.
-     */
-    public static void keepOldTables(Resources resources, BooleanSupplier condition) {
-        StoreResources.keepOldTables(resources, condition);
     }
 }

@@ -8,10 +8,8 @@ import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.engine.serving.CacheOnly;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
-import java.lang.ref.Reference;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -327,12 +325,6 @@ public final class CachedFile {
                 : residency.shared().sideMemory().allocate(id, bytes, isLarge, factory);
     }
 
-    void release(Predicate<Reference<Object>> arrays) {
-        if (residency != null) {
-            residency.shared().sideMemory().release(id, arrays);
-        }
-    }
-
     /**
      * Releases the file's descriptors and memory. Must be called when the mapping is closed.
      * Idempotent.
@@ -340,7 +332,9 @@ public final class CachedFile {
     public void close() {
         buffered.close();
         direct.close();
-        release(any -> true);
+        if (residency != null) {
+            residency.shared().sideMemory().release(id, any -> true);
+        }
         isClosed = true;
         if (hasDictionaries) {
             dictionaries(false).remove(id);

@@ -48,10 +48,6 @@ public final class SideArray<T> {
         return new SideArray<>(file, length, Integer.BYTES, int[]::new, false);
     }
 
-    public static SideArray<long[]> ofLongs(CachedFile file, long length) {
-        return new SideArray<>(file, length, Long.BYTES, long[]::new, false);
-    }
-
     /**
      * Returns a low-priority version of this array, for data that saves little work for its size.
      * It cannot use the memory that {@link SideMemory} reserves for other arrays.
@@ -69,15 +65,6 @@ public final class SideArray<T> {
     /** Returns the array, or null if {@link #get} has not provided one. */
     public @Nullable T known() {
         return array;
-    }
-
-    /** Drops the array, and returns its memory to the shared {@link SideMemory}. */
-    public void release() {
-        T known = array;
-        if (known != null) {
-            array = null;
-            file.release(counted -> counted.refersTo(known));
-        }
     }
 
     private @Nullable T request() {

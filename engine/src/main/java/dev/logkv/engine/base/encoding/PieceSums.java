@@ -83,11 +83,6 @@ public final class PieceSums {
         return isIntact;
     }
 
-    /** Returns whether the range contains an offset. */
-    public boolean contains(long offset) {
-        return offset >= from && offset < to;
-    }
-
     /**
      * Returns whether the granules that overlap {@code [start, end)} match their checksums.
      *

@@ -4,13 +4,10 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.engine.log.LogFiles;
-import dev.logkv.engine.log.LogPosition;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,34 +120,9 @@ public final class Holds {
         put(hold);
     }
 
-    /**
-     * Moves a hold to a position, releasing the log before it. Durable when this returns.
-     *
-     * @throws NoSuchElementException if there is no such hold
-     */
-    public Hold move(String name, LogPosition position, long nowMillis) throws IOException {
-        Hold hold = read(name);
-        if (hold == null) {
-            throw new NoSuchElementException("there is no hold '" + name + "'");
-        }
-        Hold moved = hold.movedTo(position, nowMillis);
-        put(moved);
-        return moved;
-    }
-
     /** Drops a hold if it exists. Durable when this returns. */
     public void drop(String name) throws IOException {
         directory.deleteIfPresent(HoldFiles.name(name));
         directory.sync();
-    }
-
-    /**
-     * Checks whether the store has deleted operations that a hold needs, because the hold exceeded
-     * a limit or the disk was full.
-     *
-     * @return the gap, with the first remaining position after it, or null if nothing is lost
-     */
-    public @Nullable LogGap gap(Hold hold) throws IOException {
-        return LogGap.after(LogFiles.of(directory), hold.from());
     }
 }

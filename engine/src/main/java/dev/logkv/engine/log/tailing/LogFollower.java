@@ -424,11 +424,6 @@ public final class LogFollower implements AutoCloseable {
         return followed.getLast().scanner().nextSequence();
     }
 
-    /** Returns when the last record was appended, in milliseconds since the epoch. */
-    public long lastMillis() {
-        return followed.getLast().scanner().timeMillis();
-    }
-
     /** Removes and returns the oldest segment without closing it. */
     public Segment forgetFirst() {
         return followed.removeFirst().segment();

@@ -383,7 +383,7 @@ public final class CompactionTask implements Task {
                 return AT_ONCE;
             }
         }
-        if (plan instanceof Plan.Nothing && mayUpdateFormat(step)) {
+        if (plan instanceof Plan.Nothing && mayUpdateFormat()) {
             TableSettings settings = step.tools().settings();
             Plan update =
                     picker.toUpdateFormat(
@@ -654,10 +654,7 @@ public final class CompactionTask implements Task {
         return writtenBytes.get();
     }
 
-    private boolean mayUpdateFormat(StepContext step) {
-        return step.tools().settings().isCurrent()
-                && manual == null
-                && flushAtClose == null
-                && !containment.hasCorruptFiles();
+    private boolean mayUpdateFormat() {
+        return manual == null && flushAtClose == null && !containment.hasCorruptFiles();
     }
 }

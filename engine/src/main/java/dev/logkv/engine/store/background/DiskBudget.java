@@ -17,7 +17,6 @@ import dev.logkv.engine.tree.compaction.policy.StepSpace;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,7 @@ public final class DiskBudget implements SegmentSupply.Space {
     private final Options options;
     private final TableSet tables;
     private final ReadState state;
-    private final Supplier<TreeTools> tools;
+    private final TreeTools tools;
     private final FinishedSegments finished;
     private volatile @Nullable Sizes sizes;
     private volatile @Nullable Reserve reserve;
@@ -85,7 +84,7 @@ public final class DiskBudget implements SegmentSupply.Space {
             Options options,
             TableSet tables,
             ReadState state,
-            Supplier<TreeTools> tools,
+            TreeTools tools,
             FinishedSegments finished) {
         this.directory = directory;
         this.options = options;
@@ -97,7 +96,7 @@ public final class DiskBudget implements SegmentSupply.Space {
 
     /** Returns the tools with table settings that fit the current disk space and memory. */
     public TreeTools tools() throws IOException {
-        TreeTools fitting = tools.get().within(bytes());
+        TreeTools fitting = tools.within(bytes());
         return tables.isMemoryScarce() ? fitting.forColdTables() : fitting;
     }
 

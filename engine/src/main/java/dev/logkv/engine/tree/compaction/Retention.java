@@ -73,11 +73,6 @@ public final class Retention {
         this.anyDeletions = !deletions.isEmpty();
     }
 
-    /** Returns the time against which expiry is checked. */
-    long nowMillis() {
-        return nowMillis;
-    }
-
     /**
      * Declares that only these runs are below the output. Tombstones in the oldest stripe are then
      * kept only if they may shadow an entry there, which takes a lookup for each.

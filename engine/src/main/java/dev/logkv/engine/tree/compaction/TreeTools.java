@@ -64,9 +64,4 @@ public record TreeTools(
     long newNumber() {
         return numbers.getAsLong();
     }
-
-    /** See {@link TableSettings#forOldReaders}. */
-    public TreeTools forOldReaders() {
-        return new TreeTools(directory, settings.forOldReaders(), values, shape, numbers);
-    }
 }

@@ -1,7 +1,6 @@
 package dev.logkv.engine.tree.version;
 
 import dev.logkv.engine.base.entry.BucketKey;
-import dev.logkv.engine.base.entry.ValueReference;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -79,14 +78,6 @@ public record Run(long id, int level, long into, List<TableMeta> tables) {
      */
     public long liveBytes() {
         return tables.stream().mapToLong(TableMeta::liveBytes).sum();
-    }
-
-    /** Returns the bytes in value segments that this run's tables point to. */
-    public long valueBytes() {
-        return tables.stream()
-                .flatMap(table -> table.references().stream())
-                .mapToLong(ValueReference::bytes)
-                .sum();
     }
 
     public long entries() {

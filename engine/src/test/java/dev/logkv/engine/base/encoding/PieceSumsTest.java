@@ -24,7 +24,7 @@ class PieceSumsTest {
 
         for (int at = 0; at < bytes.length; at++) {
             bytes[at] ^= 1;
-            assertThat(sums.matches(FROM, Long.MAX_VALUE)).isEqualTo(!sums.contains(at));
+            assertThat(sums.matches(FROM, Long.MAX_VALUE)).isEqualTo(at < FROM || at >= TO);
             assertThat(sums.matches(600, 601)).isEqualTo(at < 512 || at >= 768);
             bytes[at] ^= 1;
         }

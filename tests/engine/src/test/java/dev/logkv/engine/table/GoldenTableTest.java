@@ -22,7 +22,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("text")
 class GoldenTableTest {
 
-    private static final TableSettings SETTINGS = TableFixture.settings(256, null).forOldReaders();
+    private static final TableSettings SETTINGS =
+            new TableSettings(
+                    TableFixture.STORE_ID,
+                    TableFixture.HASH_SEED,
+                    256,
+                    null,
+                    TableHeader.PLAIN,
+                    false,
+                    _ -> {},
+                    true);
 
     private final TableFixture tables = new TableFixture();
 

@@ -9,9 +9,8 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Options;
 import dev.logkv.Range;
-import dev.logkv.Resources;
+import dev.logkv.build.GoldenArchive;
 import dev.logkv.engine.base.fs.DiskFileSystem;
-import dev.logkv.engine.tool.EngineTools;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedStore;
@@ -54,11 +53,7 @@ class DefaultCompressionTest {
 
     @Test
     void oldTables_areRewrittenInTheBackground_afterTheStart() throws IOException {
-        Resources resources = Resources.own(16 << 20);
-        EngineTools.keepOldTables(resources, () -> true);
-        try (LogKV db = LogKV.open(store, Options.builder().resources(resources).build())) {
-            fill(db, RECORDS);
-        }
+        GoldenArchive.unpack("tables-v2.zip", store);
         assertThat(versions()).containsOnly(2);
 
         Options options = Options.builder().build();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -40,7 +41,7 @@ class BackupAfterLossTest {
                 new SimulatedScheduler(1, clock),
                 clock,
                 new SplittableRandom(1),
-                BackupFixture.BACKUPS);
+                new RepositorySite.Local(BackupFixture.BACKUPS));
     }
 
     private void create(SimulatedFileSystem fs) {

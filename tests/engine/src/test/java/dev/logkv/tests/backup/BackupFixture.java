@@ -6,6 +6,7 @@ import dev.logkv.Backup;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
@@ -118,7 +119,7 @@ public final class BackupFixture {
                 new SimulatedScheduler(1, clock),
                 clock,
                 new SplittableRandom(clock.millis()),
-                BACKUPS);
+                new RepositorySite.Local(BACKUPS));
     }
 
     /**

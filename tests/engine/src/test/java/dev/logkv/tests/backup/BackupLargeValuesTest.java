@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.Options;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
@@ -71,7 +72,7 @@ class BackupLargeValuesTest {
                 new SimulatedScheduler(1, clock),
                 clock,
                 new SplittableRandom(clock.millis()),
-                BackupFixture.BACKUPS);
+                new RepositorySite.Local(BackupFixture.BACKUPS));
     }
 
     private static byte[] key(int number) {

@@ -13,6 +13,7 @@ import dev.logkv.LogKV;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
@@ -142,7 +143,7 @@ class BackupLivesTest {
                         site.scheduler,
                         site.clock,
                         new SplittableRandom(1),
-                        bucket.client());
+                        new RepositorySite.Remote(bucket.client()));
 
         run(
                 0,

@@ -12,6 +12,7 @@ import dev.logkv.LogKV;
 import dev.logkv.build.LeadingReplica;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
@@ -49,12 +50,17 @@ public final class BackupSite {
     public final BackupRepository backups = backups(fs);
 
     BackupRepository backups(FileSystem on) {
-        return new BackupRepository(on, scheduler, clock, new SplittableRandom(1), BACKUPS);
+        return new BackupRepository(
+                on, scheduler, clock, new SplittableRandom(1), new RepositorySite.Local(BACKUPS));
     }
 
     BackupRepository backups(BackupStorage storage) {
         return new BackupRepository(
-                fs, scheduler, clock, new SplittableRandom(clock.millis()), storage);
+                fs,
+                scheduler,
+                clock,
+                new SplittableRandom(clock.millis()),
+                new RepositorySite.Remote(storage));
     }
 
     public LogKV open(Path path) {

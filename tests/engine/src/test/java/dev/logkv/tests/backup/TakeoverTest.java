@@ -13,6 +13,7 @@ import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
@@ -201,7 +202,7 @@ class TakeoverTest {
                         site.scheduler,
                         InstantSource.offset(site.clock, Duration.ofHours(hours)),
                         new SplittableRandom(1),
-                        bucket.client());
+                        new RepositorySite.Remote(bucket.client()));
         BackgroundBackup second = start(copy(other, Kind.RESTORED_STORE), COPY);
 
         run(
@@ -482,7 +483,11 @@ class TakeoverTest {
                                         ? answer
                                         : Interception.call(site.fs, called, arguments));
         return new BackupRepository(
-                other, site.scheduler, site.clock, new SplittableRandom(1), storage);
+                other,
+                site.scheduler,
+                site.clock,
+                new SplittableRandom(1),
+                new RepositorySite.Remote(storage));
     }
 
     private BackupRepository production(BackupRepository root, Kind kind) {
@@ -524,7 +529,7 @@ class TakeoverTest {
                         site.scheduler,
                         site.clock,
                         new SplittableRandom(1),
-                        bucket.client());
+                        new RepositorySite.Remote(bucket.client()));
     }
 
     private BackupRepository leading(BackupRepository root, UUID cluster) {

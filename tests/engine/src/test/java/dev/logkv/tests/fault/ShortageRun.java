@@ -16,6 +16,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.Range;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.task.OutOfMemory;
 import dev.logkv.engine.store.Environment;
@@ -100,7 +101,11 @@ public final class ShortageRun {
         this.feed = db.changes("view", FeedStart.now());
         this.repository =
                 new BackupRepository(
-                        fs, store.scheduler(), clock, random.split(), Path.of("/backups"));
+                        fs,
+                        store.scheduler(),
+                        clock,
+                        random.split(),
+                        new RepositorySite.Local(Path.of("/backups")));
         this.backup = repository.unstarted(SimulatedStore.PATH, ContinuousBackup.Policy.DEFAULT);
         states.add(new TreeMap<>());
         fed.add(new TreeMap<>());

@@ -11,6 +11,7 @@ import dev.logkv.Backup;
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
@@ -229,6 +230,6 @@ final class YearBackups {
                         new SimulatedScheduler(1, site.clock),
                         site.clock,
                         site.random.split(),
-                        BACKUPS);
+                        new RepositorySite.Local(BACKUPS));
     }
 }

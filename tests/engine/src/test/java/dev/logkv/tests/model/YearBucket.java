@@ -8,6 +8,7 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.tests.backup.MemoryBucket;
@@ -116,7 +117,7 @@ final class YearBucket {
                         new SimulatedScheduler(1, site.clock),
                         site.clock,
                         site.random.split(),
-                        storage);
+                        new RepositorySite.Remote(storage));
         return isEncrypted ? plain.encrypted(new TinkCipher(List.of(new byte[32]))) : plain;
     }
 }

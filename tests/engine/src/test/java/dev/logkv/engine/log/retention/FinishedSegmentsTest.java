@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,11 +115,16 @@ class FinishedSegmentsTest {
     /** Moves a hold to the beginning of a segment. */
     private void move(String hold, long segment) throws IOException {
         SegmentHeader header = LogFiles.of(directory).header(segment);
-        holds.move(hold, LogPosition.at(Objects.requireNonNull(header)), clock.millis());
+        LogPosition position = LogPosition.at(Objects.requireNonNull(header));
+        holds.put(Objects.requireNonNull(holds.read(hold)).movedTo(position, clock.millis()));
+    }
+
+    private @Nullable LogGap gap(Hold hold) throws IOException {
+        return LogGap.after(LogFiles.of(directory), hold.from());
     }
 
     private long firstLeft(Hold hold) throws IOException {
-        LogGap gap = Objects.requireNonNull(holds.gap(hold));
+        LogGap gap = Objects.requireNonNull(gap(hold));
         assertThat(gap.wanted()).isEqualTo(hold.from());
         return Objects.requireNonNull(gap.first()).segment();
     }
@@ -135,7 +141,7 @@ class FinishedSegmentsTest {
         fillSegments(4);
         assertThat(segments()).contains(1L, 2L, 3L, 4L);
         assertThat(db.stats().tree().releasableBytes()).isEqualTo(4 * SEGMENT_BYTES);
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
 
         move("reader", 3);
         store.scheduler().advance(SOON_MILLIS);
@@ -153,12 +159,12 @@ class FinishedSegmentsTest {
         Hold hold = hold("little", 2 * SEGMENT_BYTES, HOUR_MILLIS);
         hold("much");
         fillSegments(2);
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
         move("much", 3);
         fillSegments(3);
         assertThat(segments()).doesNotContain(1L, 2L).contains(3L, 4L, 5L);
         assertThat(firstLeft(hold)).isEqualTo(3);
-        assertThat(holds.gap(Objects.requireNonNull(holds.read("much")))).isNull();
+        assertThat(gap(Objects.requireNonNull(holds.read("much")))).isNull();
     }
 
     @Test
@@ -185,7 +191,7 @@ class FinishedSegmentsTest {
         assertThat(db.stats().tree().releasableBytes()).isEqualTo(3 * SEGMENT_BYTES);
 
         store.scheduler().advance(HOUR_MILLIS / 2 - 3 * SOON_MILLIS);
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
         store.scheduler().advance(3 * SOON_MILLIS);
         assertThat(firstLeft(hold)).isEqualTo(2);
     }
@@ -221,7 +227,7 @@ class FinishedSegmentsTest {
         fillSegments(1);
         reopen();
 
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
     }
 
     @Test
@@ -257,9 +263,9 @@ class FinishedSegmentsTest {
         assertThat(segments()).contains(1L);
         Hold hold = StoreAccess.holdOnLog(db, "reader").movedTo(beginning, clock.millis());
         holds.put(hold);
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
         fillSegments(3);
-        assertThat(holds.gap(hold)).isNull();
+        assertThat(gap(hold)).isNull();
     }
 
     @Test

@@ -93,7 +93,8 @@ public class HoldCrashTest {
             }
             LogPosition second =
                     LogPosition.at(Objects.requireNonNull(LogFiles.of(directory).header(2)));
-            change(fs, hold.movedTo(second, 7), () -> holds.move(NAME, second, 7));
+            Hold moved = hold.movedTo(second, 7);
+            change(fs, moved, () -> holds.put(moved));
             put(store.db(), 20);
             store.db().flush();
             store.scheduler().advance(20_000);

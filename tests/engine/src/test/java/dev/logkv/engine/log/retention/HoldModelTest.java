@@ -121,7 +121,9 @@ class HoldModelTest {
             long to = Math.min(hold.from().segment() + random.nextInt(4), logBegin);
             SegmentHeader header = LogFiles.of(directory).header(to);
             if (header != null) {
-                made.put(name, holds.move(name, LogPosition.at(header), clock.millis()));
+                Hold moved = hold.movedTo(LogPosition.at(header), clock.millis());
+                holds.put(moved);
+                made.put(name, moved);
             }
         }
     }
@@ -163,7 +165,8 @@ class HoldModelTest {
             while (present.contains(first - 1)) {
                 first--;
             }
-            LogGap gap = holds.gap(Objects.requireNonNull(holds.read(hold.name())));
+            Hold stored = Objects.requireNonNull(holds.read(hold.name()));
+            LogGap gap = LogGap.after(LogFiles.of(directory), stored.from());
             if (first <= hold.from().segment()) {
                 assertThat(gap).isNull();
             } else {

@@ -19,7 +19,6 @@ import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -177,19 +176,13 @@ class HoldsTest {
     }
 
     @Test
-    void move_withoutAHold_isRefused() {
-        assertThatExceptionOfType(NoSuchElementException.class)
-                .isThrownBy(() -> holds.move("x", HOLD.from(), 1));
-    }
-
-    @Test
     void put_thatFails_leavesTheHoldAsItWas() throws IOException {
         holds.put(HOLD);
         for (FileOperation operation :
                 List.of(FileOperation.WRITE, FileOperation.FSYNC, FileOperation.RENAME)) {
             fs.faults().failOnce(Set.of(operation), ".*", 1, Faults.Kind.IO_ERROR);
             assertThatExceptionOfType(IOException.class)
-                    .isThrownBy(() -> holds.move(HOLD.name(), new LogPosition(9, 96, 9), 9));
+                    .isThrownBy(() -> holds.put(HOLD.movedTo(new LogPosition(9, 96, 9), 9)));
             assertThat(holds.read(HOLD.name())).isEqualTo(HOLD);
             assertThat(directory.list()).containsExactly(FILE);
         }

@@ -115,13 +115,20 @@ public class BatchReaderModelTest {
                         }
                         checkRead();
                     }
-                    case 12 -> new Holds(directory).move(HOLD, reader.position(), clock.millis());
+                    case 12 -> moveHold(directory, reader);
                     default -> write(random);
                 }
             }
-            new Holds(directory).move(HOLD, reader.position(), clock.millis());
+            moveHold(directory, reader);
             return STEPS;
         }
+    }
+
+    private void moveHold(Directory directory, BatchReader reader) throws IOException {
+        var holds = new Holds(directory);
+        holds.put(
+                Objects.requireNonNull(holds.read(HOLD))
+                        .movedTo(reader.position(), clock.millis()));
     }
 
     private void write(SplittableRandom random) {

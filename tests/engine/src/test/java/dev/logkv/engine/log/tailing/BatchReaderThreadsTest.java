@@ -19,6 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -86,7 +87,8 @@ class BatchReaderThreadsTest {
         Operation operation = new Operation();
         for (long sequence = 1; sequence <= WRITERS * BATCHES; ) {
             if (!reader.next()) {
-                holds.move("reader", reader.position(), 0);
+                holds.put(
+                        Objects.requireNonNull(holds.read("reader")).movedTo(reader.position(), 0));
                 continue;
             }
             assertThat(reader.firstSequence()).isEqualTo(sequence++);

@@ -13,6 +13,7 @@ import dev.logkv.Options;
 import dev.logkv.Range;
 import dev.logkv.encryption.TinkCipher;
 import dev.logkv.engine.backup.BackupRepository;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.tree.compaction.TreeShape;
@@ -318,7 +319,11 @@ final class Application implements AutoCloseable {
     private BackupRepository repository(Scheduler scheduler, BackupStorage storage) {
         var plain =
                 new BackupRepository(
-                        fs, scheduler, clock, new SplittableRandom(clock.millis()), storage);
+                        fs,
+                        scheduler,
+                        clock,
+                        new SplittableRandom(clock.millis()),
+                        new RepositorySite.Remote(storage));
         return isEncrypted ? plain.encrypted(new TinkCipher(List.of(new byte[32]))) : plain;
     }
 
