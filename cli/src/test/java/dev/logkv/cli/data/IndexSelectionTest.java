@@ -119,7 +119,8 @@ class IndexSelectionTest {
     @Test
     void unbuiltIndex_isRefused() {
         try (LogKV db = LogKV.open(store)) {
-            open(db, List.of(Index.of("age", KeyCodec.ofInt(), User::age).deferred()), List.of());
+            var age = Index.of("age", KeyCodec.ofInt(), User::age).deferred();
+            open(db, List.of(NAME, age), List.of());
         }
 
         assertRefused("--index age", ExitCodes.UNUSABLE, "unfinished");

@@ -291,7 +291,7 @@ class ServeTest {
     }
 
     private List<String> logUntilReady() throws IOException {
-        return logUntil("ready");
+        return logUntil(" ready"); // not "already in use"
     }
 
     private List<String> logUntil(String text) throws IOException {

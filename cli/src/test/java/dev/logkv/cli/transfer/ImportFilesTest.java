@@ -191,8 +191,10 @@ class ImportFilesTest {
     @Test
     void gzipThatOtherDataFollows_fails() throws IOException {
         byte[] zipped = gzip(numbers());
+        byte[] followed = Arrays.copyOf(zipped, zipped.length + 100);
+        followed[followed.length - 1] = 'x';
 
-        Cli.Result result = importBytes(Arrays.copyOf(zipped, zipped.length + 100));
+        Cli.Result result = importBytes(followed);
 
         assertThat(result.exitCode()).isEqualTo(5);
         assertThat(result.err()).contains("other data follows it", "before it: 9,000");
