@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A file is kept while a {@link Hold} covers it. Files beyond the hold's size or age limit
  *       are released, and so are the oldest ones when disk space is short, so a slow consumer
- *       cannot fill the disk. {@link Holds#gap} reports the loss to the consumer.
+ *       cannot fill the disk. A {@link LogGap} reports the loss to the consumer.
  *   <li>One file at a time is kept as the <em>spare</em>, which {@link SegmentFactory} recycles.
  *   <li>All other files are deleted.
  * </ul>

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * while another process has the store open. No lock is needed, because the writer rereads the holds
  * before it releases a file; see {@link FinishedSegments}.
  *
- * <p>After creating a hold, the caller must check that its segments were not already deleted,
- * either with {@link #gap} or by opening a {@code BatchReader}. Engine threads only.
+ * <p>After creating a hold, the caller must check that its segments were not already deleted, with
+ * {@link LogGap#after} or by opening a {@code BatchReader}. Engine threads only.
  */
 public final class Holds {
 
