@@ -150,7 +150,6 @@ final class StoreAssembly {
         ValueSettings valueSettings = ValueSettings.of(options);
         TreeTools tools =
                 new TreeTools(directory, settings(), valueSettings, shape, manifest::newNumber);
-        StoreResources resources = StoreResources.of(options.resources());
         DiskBudget diskBudget = new DiskBudget(directory, options, tables, state, tools, finished);
         long memoryBudget = Math.min(options.memoryBudget(), options.resources().memoryBudget());
         GarbageMeter garbage = new GarbageMeter(state, scheduler, manifest.hashSeed());
