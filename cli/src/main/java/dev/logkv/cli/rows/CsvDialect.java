@@ -56,7 +56,8 @@ record CsvDialect(Quoting quoting, boolean hasEscapes, RowEnd rowEnd) {
         }
         boolean isCsv = separator == ',' || separator == ';';
         if (options.hasEscapes && hasBareText(sample, options)) {
-            // Other programs write CSV with escapes too, but they quote a separator.
+            // MySQL and PostgreSQL put a backslash before a separator in a cell, and their quotes
+            // are text. CSV from other programs may have escapes too, but it quotes such a cell.
             boolean escapesSeparator = sample.replace("\\\\", "").contains("\\" + separator);
             return isCsv && !escapesSeparator ? Quoting.PROBABLE : Quoting.NONE;
         }

@@ -41,7 +41,7 @@ final class BucketAccess<K, V> {
     final @Nullable Transaction transaction;
     final @Nullable Batch batch;
 
-    /** Whether this view's reads are direct ones, which join the enclosing transaction. */
+    /** Whether a read without {@code in(tx)} created this view, inside {@code transact}. */
     private boolean isJoined;
 
     /**
