@@ -223,11 +223,13 @@ class LauncherTest {
         age(create(checkout.resolve("pom.xml"), ""), 30);
         age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
         createBuild("cli/target", "by hand");
+        create(checkout.resolve("engine/target/logkv.jar"), "by hand");
 
         assertThat(run(Map.of(), "get", "a")).endsWith("get", "a");
         assertThat(run(Map.of(), "serve", "--scripts")).endsWith("serve", "--scripts");
         assertThat(checkout.resolve(BASE).resolve(CORE_JARS.getFirst())).hasContent("by hand");
         assertThat(checkout.resolve(BASE).resolve(CORE_JARS.getLast())).hasContent("by hand");
+        assertThat(checkout.resolve("engine/target/launcher/logkv.jar")).hasContent("by hand");
 
         deleteStamps();
         age(checkout.resolve("pom.xml"), 15);
@@ -242,6 +244,7 @@ class LauncherTest {
         age(create(checkout.resolve("pom.xml"), ""), 30);
         age(create(checkout.resolve("target/published-pom.xml"), ""), 20);
         createBuild("cli/target", "by hand");
+        create(checkout.resolve("engine/target/logkv.jar"), "by hand");
         age(checkout.resolve("cli/target/lib/logkv-1.jar"), 25);
 
         assertThat(start(Map.of(), "get", "a")).isEqualTo(1);
