@@ -49,7 +49,7 @@ module dev.logkv {
             dev.logkv.testkit;
     exports dev.logkv.engine.store to
             dev.logkv.testkit;
-    exports dev.logkv.engine.table to
+    exports dev.logkv.engine.table.format to
             dev.logkv.testkit;
     exports dev.logkv.engine.base.task to
             dev.logkv.testkit;

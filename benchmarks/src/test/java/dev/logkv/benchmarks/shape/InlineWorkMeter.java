@@ -69,6 +69,6 @@ public final class InlineWorkMeter implements WorkMeter {
     private static TreeShape tree(Options options) {
         TreeShape usual = TreeShape.of(options.tableBytes());
         return new TreeShape(
-                usual.tableBytes(), EARLY_RUNS_PER_LEVEL, usual.upperLevels(), usual.blockBytes());
+                usual.tableBytes(), EARLY_RUNS_PER_LEVEL, usual.upperLevels(), usual.batchBytes());
     }
 }

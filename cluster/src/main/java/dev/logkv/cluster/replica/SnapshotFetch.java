@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * unless the source's compactions replace files faster than they are copied.
  */
 final class SnapshotFetch {
-    /** The newest table format that this release reads. A source of 0.8.0 asks for it. */
-    private static final int TABLE_FORMAT_MAX = 4;
+    /** The table format of this release. A source refuses a receiver with an older one. */
+    static final int TABLE_FORMAT = 5;
 
     private record RemoteFile(String name, long bytes) {}
 
@@ -97,7 +97,7 @@ final class SnapshotFetch {
                                         .putAddress(peers.self().address())
                                         .putBoolean(isCleared)
                                         .putLong(indexMin)
-                                        .putInt(TABLE_FORMAT_MAX));
+                                        .putInt(TABLE_FORMAT));
         UUID session = manifest.getUuid();
         try {
             index = manifest.getLong();

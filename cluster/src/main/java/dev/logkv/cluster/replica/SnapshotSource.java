@@ -81,6 +81,10 @@ public final class SnapshotSource {
         var receiver = Voter.of(request.getString(), request.getAddress());
         boolean isCleared = request.getBoolean();
         long indexMin = request.getLong();
+        if (request.getInt() < SnapshotFetch.TABLE_FORMAT) {
+            throw new RetryException(
+                    "the source node has a newer release, whose tables this node cannot read: upgrade this node first");
+        }
         if (replica == null || !replica.store().stats().corruptFiles().isEmpty()) {
             throw new RetryException("the source node has no intact replica");
         }

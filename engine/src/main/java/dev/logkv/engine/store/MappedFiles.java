@@ -3,7 +3,7 @@ package dev.logkv.engine.store;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileStamp;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.StoredManifest;

@@ -19,7 +19,7 @@ final class StaticInitializers {
                     "dev.logkv.engine.base.fs.DiskReader",
                     "dev.logkv.engine.log.MappedStores",
                     "dev.logkv.engine.log.recovery.LogSink",
-                    "dev.logkv.engine.table.DeletionsSection",
+                    "dev.logkv.engine.table.format.DeletionsSection",
                     "dev.logkv.engine.tree.version.NumberedFile",
                     "dev.logkv.engine.tree.version.Run",
                     "dev.logkv.engine.tree.version.VersionBuilder");

@@ -46,8 +46,8 @@ import dev.logkv.engine.store.write.StarvationGuard;
 import dev.logkv.engine.store.write.Throttle;
 import dev.logkv.engine.store.write.WriteLock;
 import dev.logkv.engine.store.write.WritePath;
-import dev.logkv.engine.table.Compressors;
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.write.TableSettings;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.compaction.ValueSettings;
@@ -360,7 +360,7 @@ final class StoreAssembly {
         return new TableSettings(
                         manifest.storeId(),
                         manifest.hashSeed(),
-                        shape.blockBytes(),
+                        shape.batchBytes(),
                         Compressors.of(
                                 options.compression() == Compression.AUTO
                                         ? tables.compression()

@@ -15,6 +15,7 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.CatalogLayout;
 import dev.logkv.engine.base.entry.KeyRange;
 import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.Presence;
 import dev.logkv.engine.serving.CacheOnly;
 import dev.logkv.engine.store.read.Leaks;
 import dev.logkv.engine.store.read.Overlay;
@@ -194,7 +195,12 @@ final class StoreTransaction implements Transaction {
     @Override
     public <R extends @Nullable Object> @Nullable R read(
             Bucket bucket, byte[] key, Function<? super MemorySegment, ? extends R> reader) {
-        return find(idOf(bucket), key, (value, ignored) -> reader.apply(value), null);
+        ValueReader<R> plain = (value, ignored) -> reader.apply(value);
+        return find(
+                idOf(bucket),
+                key,
+                reader instanceof Presence ? (ValueReader<R> & Presence) plain::apply : plain,
+                null);
     }
 
     /**
@@ -242,7 +248,14 @@ final class StoreTransaction implements Transaction {
         long millis = ifExpired == null ? beginning.millis() : Long.MIN_VALUE;
         R result =
                 readPath.<@Nullable R>read(
-                        bucket, key, beginning.sequence(), millis, found, noting);
+                        bucket,
+                        key,
+                        beginning.sequence(),
+                        millis,
+                        found,
+                        reader instanceof Presence
+                                ? (Function<MemorySegment, @Nullable R> & Presence) noting::apply
+                                : noting);
         if (!isPresent[0]) {
             checkOpen();
         }

@@ -4,43 +4,39 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.Touches;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
-import org.jspecify.annotations.Nullable;
+import dev.logkv.engine.table.piece.Access;
+import dev.logkv.engine.table.piece.Locator;
+import dev.logkv.engine.table.piece.Piece;
+import dev.logkv.engine.table.piece.PieceLoader;
+import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.piece.TableBody;
 
 /**
- * Looks up single keys in an open {@link Table}. The table's hash index, the {@link Locator}, gives
- * a key's candidate <i>places</i>. The first place that contains the key has its newest version. In
- * version 4, a place is one {@linkplain Pieces piece}. {@link BlockLookup} searches its block
- * instead in the other versions, and while memory is scarce. Thread-safe.
+ * Looks up single keys in an open {@link Table}. The table's {@link Locator} gives a key's
+ * candidate <i>places</i>. The first piece there that contains the key has its newest version.
+ * Thread-safe.
  */
 public final class PointLookup {
 
-    /** Returned instead of a place if the locator has no more candidates for a key. */
-    public static final long NOWHERE = Long.MIN_VALUE;
-
     /** Passed instead of the first place of a key if the locator has not been probed yet. */
-    public static final long UNPROBED = Long.MIN_VALUE + 1;
+    public static final long UNPROBED = Locator.NOWHERE + 1;
 
     /** The maximum absolute value of {@link #absences}. */
     private static final int ABSENCES_MAX = 64;
 
-    private final TableContents contents;
+    private final Table table;
+    private final TableBody body;
+    private final PieceLoader loader;
     private final Locator locator;
-    private final @Nullable Pieces pieces;
-    private final BlockLookup byBlock;
-    private final boolean mayBypassLocator;
 
     /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
     private int absences;
 
-    /**
-     * @param mayBypassLocator whether to fall back to the index where the locator is corrupt
-     */
-    PointLookup(TableContents contents, boolean mayBypassLocator) {
-        this.contents = contents;
-        this.locator = contents.locator();
-        this.pieces = contents.pieces();
-        this.byBlock = new BlockLookup(contents);
-        this.mayBypassLocator = mayBypassLocator;
+    PointLookup(Table table, TableBody body, PieceLoader loader) {
+        this.table = table;
+        this.body = body;
+        this.loader = loader;
+        this.locator = body.locator();
     }
 
     /**
@@ -51,77 +47,90 @@ public final class PointLookup {
     public long find(
             long hash, long first, int bucket, byte[] key, long sequenceMax, Operation view) {
         try {
-            long found = BlockLookup.OTHER_KEY;
-            for (int passed = 0; found == BlockLookup.OTHER_KEY; passed++) {
+            long found = Piece.OTHER_KEYS;
+            for (int passed = 0; found == Piece.OTHER_KEYS; passed++) {
                 long place = passed == 0 && first != UNPROBED ? first : locator.probe(hash, passed);
-                found =
-                        place == NOWHERE
-                                ? Table.ABSENT
-                                : findAt(place, bucket, key, sequenceMax, view);
+                if (place == Locator.NOWHERE) {
+                    return Table.ABSENT;
+                }
+                found = body.pieceAt(place, view.borrow()).find(bucket, key, sequenceMax, view);
             }
-            return found;
-        } catch (IndexOutOfBoundsException outside) {
-            throw locator.misled("points outside the data blocks");
+            if (found != Piece.CONTINUED) {
+                return Math.max(found, Table.ABSENT);
+            }
         } catch (LogKVException.Corruption cause) {
-            if (!mayBypassLocator) {
+            if (!table.isKnownCorrupt()) {
                 throw cause;
             }
-            return byBlock.findByIndex(bucket, key, sequenceMax, view);
         }
+        return findByIndex(new BucketKey(bucket, key), sequenceMax, view);
     }
 
     /**
-     * Like {@link #find}, for the oldest table that a read searches, while memory is scarce.
-     *
-     * <p>If a key is absent, the locator saves a block read. If the key is present, the locator
-     * costs an extra disk read: the oldest tables have the largest locators, whose pages are
-     * evicted before they are needed again. The index is smaller and stays in memory. So while most
-     * recent lookups have found their key, and the index identifies the key's block, this method
-     * bypasses the locator and reads only that block.
+     * Like {@link #find}, without the locator. With many snapshots, a key's versions can span many
+     * pieces.
      */
-    public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        int block = absences > 0 ? -1 : contents.index().blockOf(new BucketKey(bucket, key));
-        long found =
-                block < 0
-                        ? find(hash, UNPROBED, bucket, key, sequenceMax, view)
-                        : byBlock.findFrom(block, bucket, key, sequenceMax, view);
-        absences = Math.clamp(absences + (found < 0 ? 1L : -1L), -ABSENCES_MAX, ABSENCES_MAX);
-        return Math.max(found, Table.ABSENT);
+    private long findByIndex(BucketKey key, long sequenceMax, Operation view) {
+        PieceReader reader = table.reader();
+        int low = Math.max(0, reader.countBefore(key) - 1);
+        int high = reader.countBefore(key.successor()) - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            boolean isPassed;
+            try {
+                isPassed = findIn(reader, middle, key, sequenceMax, view) == Table.ABSENT;
+            } catch (LogKVException.Corruption ignored) {
+                isPassed = false; // the last read throws if it needs this piece
+            }
+            low = isPassed ? middle + 1 : low;
+            high = isPassed ? high : middle;
+        }
+        return high < 0 ? Table.ABSENT : findIn(reader, high, key, sequenceMax, view);
     }
 
-    public boolean isMemoryScarce() {
-        return contents.isMemoryScarce();
+    private static long findIn(
+            PieceReader reader, int piece, BucketKey key, long sequenceMax, Operation view) {
+        return Math.max(
+                Table.ABSENT,
+                reader.read(piece, Access.RANDOM).find(key.bucket(), key.key(), sequenceMax, view));
+    }
+
+    /**
+     * Like {@link #find}, for the oldest table that a read searches.
+     *
+     * <p>If a key is absent, the locator saves reading a piece. If the key is present and the
+     * locator is on disk, that costs an extra disk read: the oldest tables have the largest
+     * locators, whose pages are evicted before they are needed again. So while most recent lookups
+     * have found their key, and the index identifies the key's piece, this method then reads only
+     * that piece.
+     */
+    public long findLast(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
+        if (!loader.isLocatorOnDisk()) {
+            return find(hash, UNPROBED, bucket, key, sequenceMax, view);
+        }
+        BucketKey place = new BucketKey(bucket, key);
+        PieceReader reader = table.reader();
+        int next = absences > 0 ? 0 : reader.countBefore(place);
+        long found =
+                next == 0 || (next < reader.pieces() && reader.separator(next).equals(place))
+                        ? find(hash, UNPROBED, bucket, key, sequenceMax, view)
+                        : findIn(reader, next - 1, place, sequenceMax, view);
+        absences = Math.clamp(absences + (found < 0 ? 1L : -1L), -ABSENCES_MAX, ABSENCES_MAX);
+        return found;
     }
 
     /** Adds the locator's cache line for a hash to a prefetch batch. */
     public void prefetchLocator(long hash, Touches batch) {
-        locator.prefetch(hash, batch);
+        locator.prefetchLine(hash, batch);
     }
 
-    /** Returns the first place that may have a key, or {@link #NOWHERE}. */
+    /** Returns the first place that may have a key, or {@link Locator#NOWHERE}. */
     public long firstPlace(long hash) {
         return locator.probe(hash, 0);
     }
 
-    /** Adds the piece at a place, if there is one, to a prefetch batch. */
+    /** Adds the piece at a place to a prefetch batch. */
     public void prefetchEntry(long place, Touches batch) {
-        if (pieces != null) {
-            pieces.prefetch(place, batch);
-        }
-    }
-
-    TableContents contents() {
-        return contents;
-    }
-
-    /** Like {@link BlockLookup#findFrom}, for the piece or block at a place. */
-    private long findAt(long place, int bucket, byte[] key, long sequenceMax, Operation view) {
-        long found =
-                pieces == null || contents.isMemoryScarce()
-                        ? Pieces.BY_BLOCK
-                        : pieces.search(place, bucket, key, sequenceMax, view);
-        return found != Pieces.BY_BLOCK
-                ? found
-                : byBlock.findFrom(locator.blockOf(place), bucket, key, sequenceMax, view);
+        locator.prefetchPiece(place, batch);
     }
 }

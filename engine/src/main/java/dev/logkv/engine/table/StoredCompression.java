@@ -4,6 +4,8 @@ import dev.logkv.Compression;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -19,6 +21,9 @@ public final class StoredCompression {
 
     /** A table's number, format version and compression id. */
     public record Found(long number, int version, byte compression) {}
+
+    /** The first format version that was compressed unless the user chose otherwise. */
+    private static final int COMPRESSED_BY_DEFAULT = 4;
 
     private StoredCompression() {}
 
@@ -36,7 +41,7 @@ public final class StoredCompression {
             return Compression.ZSTD;
         }
         return newest != null
-                        && newest.version() >= TableHeader.IN_PIECES
+                        && newest.version() >= COMPRESSED_BY_DEFAULT
                         && newest.compression() == 0
                 ? Compression.NONE
                 : Compression.LZ4;

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.KeySpan;
@@ -13,6 +14,19 @@ import dev.logkv.engine.base.entry.RangeDeletions;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSweep;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.DeletionsSection;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.legacy.LegacyBody;
+import dev.logkv.engine.table.piece.CurrentBody;
+import dev.logkv.engine.table.piece.Locator;
+import dev.logkv.engine.table.piece.PieceLoader;
+import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.piece.RebuiltIndex;
+import dev.logkv.engine.table.piece.TableBody;
+import dev.logkv.engine.table.write.TableSettings;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -53,12 +67,20 @@ public final class Table {
     private final UUID storeId;
     private final TableFooter footer;
     private final boolean hasRangeDeletions;
-    private final @Nullable BlockCompressor compressor;
     private final CachedFile file;
-    private final boolean fresh;
+    private final PieceLoader loader;
+    private final TableBody body;
+    private final PointLookup lookup;
 
-    // Created on first use. The race is benign: two threads may each create an instance.
-    private volatile @Nullable PointLookup lookup;
+    /**
+     * Whether {@link CorruptTable} has found a mismatch, after which gets may bypass the locator.
+     */
+    private volatile boolean isKnownCorrupt;
+
+    /** Replaces an index that is corrupt. */
+    private volatile @Nullable RebuiltIndex rebuilt;
+
+    /** Read on first use. Racing threads may each read them. */
     private volatile @Nullable RangeDeletions deletions;
 
     private Table(
@@ -70,7 +92,6 @@ public final class Table {
             boolean fresh) {
         this.bytes = bytes;
         this.file = new CachedFile(residency, name, bytes);
-        this.fresh = fresh;
         this.number = number;
         this.name = name;
         UUID foundId = TableHeader.check(bytes, name, number);
@@ -81,19 +102,13 @@ public final class Table {
         this.footer = TableFooter.read(bytes, name, foundId, number);
         this.storeId = foundId;
         this.hasRangeDeletions = footer.properties().rangeDeletions() > 0;
-        this.compressor = Compressors.forReading(footer.compression(), name);
+        this.loader = new PieceLoader(file, number, footer, fresh);
+        this.body = bodyOf(loader, footer);
+        this.lookup = new PointLookup(this, body, loader);
     }
 
-    private Table(Table other) {
-        this.fresh = false;
-        this.bytes = other.bytes;
-        this.file = other.file;
-        this.number = other.number;
-        this.name = other.name;
-        this.footer = other.footer;
-        this.storeId = other.storeId;
-        this.hasRangeDeletions = other.hasRangeDeletions;
-        this.compressor = other.compressor;
+    static TableBody bodyOf(PieceLoader loader, TableFooter footer) {
+        return footer.isLegacy() ? new LegacyBody(loader, footer) : new CurrentBody(loader, footer);
     }
 
     /**
@@ -191,12 +206,11 @@ public final class Table {
     }
 
     /**
-     * Returns whether the table has a format that only earlier releases write by default, and would
-     * not grow by a rewrite with some settings.
+     * Returns whether the table has the format of an earlier release, and would not grow by a
+     * rewrite with some settings. The stronger compressors have the higher ids.
      */
     public boolean isOutdated(TableSettings settings) {
-        return footer.version() < TableHeader.WITH_DICTIONARIES
-                && (footer.compression() == 0 || settings.compressor() != null);
+        return footer.isLegacy() && footer.compression() <= settings.compression();
     }
 
     /** Returns what {@link StoredCompression} needs to know of this table. */
@@ -206,8 +220,7 @@ public final class Table {
 
     /** Returns whether the table has the format and the compression that some settings produce. */
     public boolean isWrittenWith(TableSettings settings) {
-        return footer.version() == settings.version()
-                && footer.compression() == settings.compression();
+        return !footer.isLegacy() && footer.compression() == settings.compression();
     }
 
     /**
@@ -227,13 +240,12 @@ public final class Table {
      * @return the operation's sequence number, or {@link #ABSENT}
      */
     public long find(long hash, int bucket, byte[] key, long sequenceMax, Operation view) {
-        return lookup().find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
+        return lookup.find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
     }
 
     /** Returns the point lookup of this table. */
     public PointLookup lookup() {
-        PointLookup known = lookup;
-        return known != null ? known : firstLookup();
+        return lookup;
     }
 
     /** Returns the range deletions. */
@@ -266,12 +278,13 @@ public final class Table {
      * @param to the upper bound, exclusive, or null for none
      */
     public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
-        return new TableCursor(contents(), from, to, reversed, false, null);
-    }
-
-    /** Like {@link #cursor}, but may return a {@link DeferredValue} instead of a large value. */
-    public TableCursor scan(BucketKey from, BucketKey to, boolean reversed) {
-        return new TableCursor(contents(), from, to, reversed, true, null);
+        // A bound that all keys meet needs no search.
+        return new TableCursor(
+                reader(),
+                from == null || from.compareTo(properties().first()) <= 0 ? null : from,
+                to == null || to.compareTo(properties().last()) > 0 ? null : to,
+                reversed,
+                false);
     }
 
     /**
@@ -283,37 +296,37 @@ public final class Table {
      * @param from the lower bound, inclusive, or null for none
      */
     public TableCursor cursorForCompaction(@Nullable BucketKey from) {
-        TableContents read = contents();
-        return new TableCursor(read, from, null, false, false, read.beginMerge());
+        loader.beginBulk();
+        return new TableCursor(reader(), from, null, false, true);
     }
 
     /**
-     * Estimates the number of operations in a key range. The resolution is one block, typically
+     * Estimates the number of operations in a key range. The resolution is one piece, typically
      * dozens of operations.
      */
     public double estimateCount(BucketKey from, BucketKey to) {
         if (from.compareTo(properties().last()) > 0 || to.compareTo(properties().first()) <= 0) {
             return 0;
         }
-        BlockIndex index = contents().index();
+        PieceReader index = reader();
         // The first separator may be lower than the first key.
-        int before = from.compareTo(properties().first()) <= 0 ? 0 : index.blocksBefore(from);
-        int blocks = Math.max(0, index.blocksBefore(to) - before);
-        return (double) properties().entries() * blocks / Math.max(1, index.blocks());
+        int before = from.compareTo(properties().first()) <= 0 ? 0 : index.countBefore(from);
+        int pieces = Math.max(0, index.countBefore(to) - before);
+        return (double) properties().entries() * pieces / Math.max(1, index.pieces());
     }
 
     /** Returns up to {@code count} evenly spaced keys, starting at the beginning of the table. */
     public Stream<BucketKey> places(int count) {
-        BlockIndex index = contents().index();
-        int blocks = index.blocks();
-        return IntStream.range(0, Math.min(count, blocks))
+        PieceReader index = reader();
+        int pieces = index.pieces();
+        return IntStream.range(0, Math.min(count, pieces))
                 .mapToObj(
-                        i -> index.separator((int) ((long) blocks * i / Math.min(count, blocks))));
+                        i -> index.separator((int) ((long) pieces * i / Math.min(count, pieces))));
     }
 
     /**
      * Reads the entire file and verifies every byte, the order of the entries, and that the locator
-     * points to them. Takes as long as reading the file, and needs memory for only one block.
+     * points to them. Takes as long as reading the file, and needs memory for only one piece.
      *
      * @throws LogKVException.Corruption if anything differs from what a correct writer produces
      */
@@ -339,11 +352,6 @@ public final class Table {
             TableSums.check(this);
             return this;
         });
-    }
-
-    /** Like {@link #checkSums}, but includes the parts that were verified earlier. */
-    public void checkSumsAgain() {
-        new Table(this).checkSums();
     }
 
     /** Returns an incremental checksum verifier of the file, for the background scrub. */
@@ -378,30 +386,60 @@ public final class Table {
 
     /** Returns the key range that the entries and range deletions may cover. */
     public KeySpan span() {
-        return TableSpans.of(this);
+        return span(properties().first(), properties().last(), Long.MAX_VALUE);
     }
 
     /**
-     * Returns the key range of the block that a cursor of this table is in, or has failed to enter.
+     * Returns the key range of the piece that a cursor of this table is in, or has failed to enter.
      */
     public KeySpan spanAt(TableCursor cursor) {
-        return TableSpans.ofBlocks(this, cursor.index(), cursor.block(), cursor.block());
+        return span(cursor.reader(), cursor.piece(), cursor.piece());
+    }
+
+    /** Returns the key range of consecutive pieces. */
+    KeySpan span(PieceReader reader, int first, int last) {
+        BucketKey from = BucketKey.later(reader.separator(first), properties().first());
+        BucketKey to = reader.lastPlace(last, properties().last());
+        try {
+            return span(
+                    from,
+                    to,
+                    last + 1 < reader.pieces() ? reader.place(last + 1, 0) : Long.MAX_VALUE);
+        } catch (LogKVException.Corruption ignored) {
+            return KeySpan.closed(from, to);
+        }
+    }
+
+    /**
+     * Returns a key range that includes its upper bound, unless the locator has it at no place
+     * before one.
+     */
+    private KeySpan span(BucketKey from, BucketKey to, long placesEnd) {
+        try {
+            // The first match suffices, because further matches never have lower places.
+            long place = lookup.firstPlace(KeyHash.of(hashSeed(), to.bucket(), to.key()));
+            return place != Locator.NOWHERE && place < placesEnd
+                    ? KeySpan.closed(from, to)
+                    : new KeySpan(from, to);
+        } catch (LogKVException.Corruption ignored) {
+            return KeySpan.closed(from, to);
+        }
     }
 
     /**
      * Makes readers of a corrupt table bypass the lost parts.
      *
-     * @param index the intact or corrected index; null if it is lost
+     * @param index replaces the stored index, unless it is null
      * @param rangeDeletions the intact or corrected range deletions; null if they are lost
      */
-    void readWith(@Nullable BlockIndex index, @Nullable RangeDeletions rangeDeletions) {
-        lookup = index == null ? null : new PointLookup(contentsWith(index), true);
+    void readWith(@Nullable RebuiltIndex index, @Nullable RangeDeletions rangeDeletions) {
+        rebuilt = index;
         deletions = rangeDeletions;
+        isKnownCorrupt = true;
     }
 
-    /** Returns contents that use the given index instead of the stored one. */
-    TableContents contentsWith(BlockIndex index) {
-        return new TableContents(file, number, footer, index, compressor, false);
+    boolean isKnownCorrupt() {
+        return isKnownCorrupt;
     }
 
     /** Returns the mapping of the entire file. */
@@ -421,23 +459,13 @@ public final class Table {
         return footer;
     }
 
-    TableContents contents() {
-        return lookup().contents();
+    TableBody body() {
+        return body;
     }
 
-    private PointLookup firstLookup() {
-        file.load(footer.indexOffset(), footer.indexBytes());
-        TableContents contents =
-                MappedReads.settled(() ->
-                        new TableContents(
-                                file,
-                                number,
-                                footer,
-                                new BlockIndex(file, footer, fresh),
-                                compressor,
-                                fresh));
-        PointLookup first = new PointLookup(contents, false);
-        lookup = first;
-        return first;
+    /** Returns a reader of the pieces, for one thread. */
+    PieceReader reader() {
+        RebuiltIndex replacement = rebuilt;
+        return replacement != null ? replacement : body.reader();
     }
 }

@@ -2,22 +2,29 @@ package dev.logkv.engine.table;
 
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.entry.DumpText;
-import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationText;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.entry.SegmentId;
 import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.format.DictionarySection;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.piece.Access;
+import dev.logkv.engine.table.piece.Piece;
+import dev.logkv.engine.table.piece.PieceCursor;
+import dev.logkv.engine.table.piece.PieceReader;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
- * Prints a table as text: its properties, its blocks with their entries, its locator and its range
+ * Prints a table as text: its properties, its pieces with their entries, its locator and its range
  * deletions. Everything printed has been verified; at a corrupt part, the output ends with an
  * error.
  */
@@ -62,17 +69,25 @@ public final class TableDump {
         out.line("  store            %s", Envelope.storeId(bytes));
         properties(table.properties());
         out.line(
-                "  data             %,d blocks, %,d keys, %s",
-                footer.blocks(),
+                "  data             %,d pieces, %,d keys, %s",
+                footer.pieces(),
                 footer.keys(),
                 footer.compression() == 0
                         ? "not compressed"
                         : "compressed with " + Compressors.nameOf(footer.compression()));
-        TableContents contents = table.contents();
-        for (int block = 0; block < footer.blocks(); block++) {
-            block(contents, block);
+        PieceReader reader = table.reader();
+        long end = TableHeader.BYTES;
+        for (int piece = 0; piece < reader.pieces(); piece++) {
+            piece(reader, piece, end);
+            end = reader.offset(piece) + reader.storedBytes(piece);
         }
-        locator(contents.locator());
+        out.line(
+                "%,12d  locator, %,d lines, %,d slots used",
+                footer.locatorOffset(),
+                footer.locatorLines(),
+                LongStream.range(0, footer.locatorLines())
+                        .map(table.body().locator()::usedSlots)
+                        .sum());
         out.line("%,12d  index, %,d bytes", footer.indexOffset(), footer.indexBytes());
         out.line(
                 "%,12d  range deletions, %,d bytes",
@@ -117,43 +132,27 @@ public final class TableDump {
         }
     }
 
-    private void block(TableContents contents, int block) throws IOException {
-        BlockIndex index = contents.index();
-        BlockCursor entries = new BlockCursor();
-        long end =
-                block == 0
-                        ? TableHeader.BYTES
-                        : index.offset(block - 1) + index.storedBytes(block - 1);
-        if (footer.mayHaveDictionaries() && end < index.offset(block)) {
-            DictionarySection.check(table.bytes(), end, index.offset(block), table.name());
-            out.line("%,12d  dictionary, two copies, %,d bytes", end, index.offset(block) - end);
+    private void piece(PieceReader reader, int number, long previousEnd) throws IOException {
+        long offset = reader.offset(number);
+        Piece piece = reader.read(number, Access.BULK);
+        piece.check();
+        if (previousEnd >= 0 && previousEnd < offset) {
+            DictionarySection.check(table.bytes(), previousEnd, offset, table.name());
+            out.line("%,12d  dictionary, two copies, %,d bytes", previousEnd, offset - previousEnd);
         }
-        entries.enter(contents.readWhole(block));
         out.line(
-                "%,12d  data block %d, %,d bytes%s, %,d entries, from %s",
-                index.offset(block),
-                block,
-                index.storedBytes(block),
-                index.compression(block) == 0
-                        ? ""
-                        : String.format(
-                                Locale.ROOT, " (%,d before compression)", index.dataBytes(block)),
-                index.entries(block),
-                OperationText.of(index.separator(block)));
-        while (entries.next()) {
-            Operation operation = entries.operation();
-            out.line("              %,d: %s", entries.sequence(), OperationText.of(operation));
+                "%,12d  piece %d, %,d bytes, %,d entries, from %s",
+                offset,
+                number,
+                reader.storedBytes(number),
+                piece.entries(),
+                OperationText.of(reader.separator(number)));
+        PieceCursor entries = new PieceCursor(false);
+        entries.enter(piece, null, null);
+        while (entries.step()) {
+            out.line(
+                    "              %,d: %s",
+                    entries.sequence(), OperationText.of(entries.operation()));
         }
-    }
-
-    private void locator(Locator locator) throws IOException {
-        IntStream.range(0, (int) LocatorLayout.pages(footer.locatorLines()))
-                .forEach(locator::verifyPage);
-        out.line(
-                "%,12d  locator, %,d lines, %,d slots used, %,d lines overflowed",
-                footer.locatorOffset(),
-                footer.locatorLines(),
-                locator.allLines().map(locator::usedSlots).sum(),
-                locator.allLines().filter(locator::overflows).count());
     }
 }

@@ -2,7 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CachedFile;
-import dev.logkv.engine.base.compression.BlockCompressor;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.Loss;
@@ -13,71 +13,61 @@ import dev.logkv.engine.base.entry.ValuePointer;
 import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.DeletionsSection;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.piece.PieceLoader;
+import dev.logkv.engine.table.piece.RebuiltIndex;
+import dev.logkv.engine.table.piece.TableBody;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over the intact blocks of a possibly corrupt table, for repair. Opening it reads every
- * block once and reports what is lost. The entries that it returns have been verified against their
+ * A cursor over the intact pieces of a possibly corrupt table, for repair. Opening it reads every
+ * piece once and reports what is lost. The entries that it returns have been verified against their
  * checksums, unless {@link #hasStoredChecksums} is false.
  *
- * <p>{@link SalvagedIndex} locates the blocks. The locator is not needed, and either the header or
- * the footer suffices. Engine threads only; not thread-safe.
+ * <p>Neither the locator nor the index is needed, and either the header or the footer suffices.
+ * Engine threads only; not thread-safe.
  */
 public final class TableSalvage implements EntryCursor {
-
     private final MemorySegment bytes;
     private final String name;
     private final TableFooter footer;
     private final @Nullable BucketKey from;
     private final Consumer<Loss> losses;
-    private final BlockIndex index;
-    private final boolean indexIsIntact;
     private final boolean vouchedFor;
-    private final TableContents contents;
-    private final BlockCursor entries;
-    private final BitSet whole = new BitSet();
+    private final EntryCursor entries;
     private final List<RangeDeletion> deletions;
 
-    /** The current block, valid while {@link #entered} is true. */
-    private int block = -1;
-
-    private boolean entered;
-
-    /** The last key of the intact blocks examined so far. */
-    private @Nullable BucketKey last;
-
-    private long lastSequence;
-
     /**
-     * The highest sequence number in the footer or in any entry examined. The footer alone is not
-     * enough, because it may have been reconstructed.
+     * The highest sequence number in the footer or in any entry. A substitute footer may lack it.
      */
     private long sequenceMax;
 
     private long logSegmentMax;
+    private boolean hasEntries;
 
     private TableSalvage(
             MemorySegment bytes,
             String name,
             long number,
-            SalvagedIndex found,
+            TableFooter footer,
             @Nullable BucketKey from,
             Consumer<Loss> losses) {
         this.name = name;
         this.bytes = bytes;
-        this.footer = found.footer();
+        this.footer = footer;
         this.from = from;
         this.losses = losses;
-        this.index = found.blocks();
-        this.indexIsIntact = found.isWhole();
-        this.vouchedFor = found.hasStoredChecksums();
         this.sequenceMax = footer.properties().sequenceMax();
         this.logSegmentMax =
                 footer.properties().references().stream()
@@ -85,24 +75,26 @@ public final class TableSalvage implements EntryCursor {
                         .filter(SegmentId::isOfLog)
                         .max()
                         .orElse(0);
-        BlockCompressor compressor = Compressors.forReading(footer.compression(), name);
-        this.contents =
-                new TableContents(
-                        new CachedFile(null, name, bytes),
-                        number,
-                        footer,
-                        index,
-                        compressor,
-                        false);
-        this.entries = new BlockCursor();
+        TableBody body =
+                Table.bodyOf(
+                        new PieceLoader(new CachedFile(null, name, bytes), number, footer, false),
+                        footer);
+        RebuiltIndex rebuilt =
+                TableSums.rebuildIfCorrupt(
+                        bytes, name, footer, body, problem -> losses.accept(harmless(problem)));
+        this.vouchedFor = rebuilt == null || rebuilt.hasStoredChecksums();
         this.deletions = wholeDeletions();
-        if (indexIsIntact) {
-            TableSums.checkDictionaries(
-                    bytes, footer, index, name, problem -> losses.accept(harmless(problem)));
-        }
-        for (int i = 0; i < index.blocks(); i++) {
-            examine(i);
-        }
+        var pieces =
+                new IntactPieces(
+                        () -> rebuilt != null ? rebuilt : body.reader(),
+                        name,
+                        true,
+                        (_, _, _, cursor, _) -> see(cursor.operation(), cursor.sequence()));
+        pieces.gaps().stream()
+                .map(gap -> pieces.lossOf(gap, from, footer.properties().last()))
+                .filter(loss -> loss.operations() != 0) // otherwise it precedes the live part
+                .forEach(losses);
+        this.entries = pieces.cursor(from);
     }
 
     /**
@@ -127,15 +119,48 @@ public final class TableSalvage implements EntryCursor {
         try (StoreFile file = directory.open(name)) {
             MemorySegment bytes = file.map(file.size(), false, arena);
             boolean isHeaderIntact = checkHeader(bytes, name, number, storeId, losses);
-            SalvagedIndex index =
-                    SalvagedIndex.of(bytes, name, storeId, number, known, isHeaderIntact, losses);
-            return new TableSalvage(bytes, name, number, index, from, losses);
+            TableFooter footer;
+            try {
+                footer = TableFooter.salvage(bytes, name, storeId, number, known, losses);
+            } catch (LogKVException.Corruption problem) {
+                if (!isHeaderIntact) {
+                    throw problem;
+                }
+                return withoutFooter(bytes, number, known, from, problem, losses);
+            }
+            return new TableSalvage(bytes, name, number, footer, from, losses);
         } catch (LogKVException.Corruption problem) {
             losses.accept(all(name, problem.offset(), problem.problem(), known));
         } catch (IOException | InternalError e) {
             losses.accept(all(name, 0, "it cannot be read: " + e.getMessage(), known));
         }
         return null;
+    }
+
+    /** Opens a table whose footer has a problem, or throws that if no entry can be found. */
+    private static TableSalvage withoutFooter(
+            MemorySegment bytes,
+            long number,
+            @Nullable TableProperties known,
+            @Nullable BucketKey from,
+            LogKVException.Corruption problem,
+            Consumer<Loss> losses) {
+        byte compression = (byte) Math.max(0, bytes.get(Layouts.U8, TableHeader.COMPRESSION));
+        List<Loss> found = new ArrayList<>();
+        var salvage =
+                new TableSalvage(
+                        bytes,
+                        problem.file(),
+                        number,
+                        TableFooter.substitute(bytes, known, compression),
+                        from,
+                        found::add);
+        if (!salvage.hasEntries) {
+            throw problem;
+        }
+        found.forEach(losses);
+        losses.accept(harmless(problem));
+        return salvage;
     }
 
     /**
@@ -177,6 +202,12 @@ public final class TableSalvage implements EntryCursor {
     private List<RangeDeletion> wholeDeletions() {
         TableProperties properties = footer.properties();
         try {
+            if (footer.isSubstitute() && properties.rangeDeletions() != 0) {
+                throw new LogKVException.Corruption(
+                        name,
+                        bytes.byteSize(),
+                        "its range deletions cannot be found without its footer");
+            }
             return DeletionsSection.read(bytes, footer, name);
         } catch (LogKVException.Corruption problem) {
             losses.accept(
@@ -206,7 +237,7 @@ public final class TableSalvage implements EntryCursor {
     }
 
     /**
-     * Returns whether the blocks' stored checksums were available. If not, only the lengths and
+     * Returns whether the pieces' stored checksums were available. If not, only the lengths and
      * order of the entries were checked, and keys and values may be corrupt.
      */
     public boolean hasStoredChecksums() {
@@ -235,91 +266,18 @@ public final class TableSalvage implements EntryCursor {
         return bytes.byteSize();
     }
 
-    /** Checks whether a block is intact, and reports the loss if not. */
-    private void examine(int number) {
-        BucketKey after = separatorAfter(number);
-        if (from != null && indexIsIntact && after.compareTo(from) < 0) {
-            // The entire block precedes the table's live part.
-            return;
-        }
-        try {
-            if (!index.isPlausible(number, footer.locatorOffset())) {
-                throw new LogKVException.Corruption(
-                        name,
-                        footer.indexOffset(),
-                        "the index has an invalid entry for block " + number);
-            }
-            check(number);
-            whole.set(number);
-        } catch (LogKVException.Corruption problem) {
-            lost(number, after, problem.offset(), problem.problem());
-        } catch (InternalError e) {
-            lost(number, after, index.offset(number), "it cannot be read: " + e.getMessage());
-        }
-    }
-
-    private void lost(int number, BucketKey after, long offset, String problem) {
-        TableProperties properties = footer.properties();
-        losses.accept(
-                new Loss(
-                        name,
-                        offset,
-                        problem,
-                        indexIsIntact ? index.entries(number) : Loss.UNKNOWN,
-                        indexIsIntact ? index.separator(number) : properties.first(),
-                        after));
-    }
-
-    private BucketKey separatorAfter(int number) {
-        BucketKey after = footer.properties().last();
-        return indexIsIntact ? index.lastPlace(number, after) : after;
-    }
-
-    /** Checks the bytes of a block, and the order of its entries. */
-    private void check(int number) {
-        BlockCursor cursor = new BlockCursor().enter(contents.readWhole(number));
-        BucketKey place = last;
-        long sequence = lastSequence;
-        while (cursor.next()) {
-            long next = cursor.sequence();
-            Operation operation = cursor.operation();
-            int order = place == null ? -1 : place.compareTo(operation);
-            if (order > 0 || (order == 0 && next >= sequence)) {
-                throw new LogKVException.Corruption(
-                        name, index.offset(number), "data block " + number + " is out of order");
-            }
-            place = order == 0 ? place : BucketKey.of(operation);
-            sequence = next;
-            see(operation, next);
-        }
-        last = place;
-        lastSequence = sequence;
-    }
-
     private void see(Operation operation, long sequence) {
+        hasEntries = true;
         sequenceMax = Math.max(sequenceMax, sequence);
         if (operation.isSeparated()) {
-            long segment = ValuePointer.segment(operation.bytes(), operation.valueOffset());
+            long segment = ValuePointer.segment(operation.valueMemory(), operation.valueOffset());
             logSegmentMax = Math.max(logSegmentMax, SegmentId.isOfLog(segment) ? segment : 0);
         }
     }
 
     @Override
     public boolean next() {
-        while (!entered || !entries.next()) {
-            block = whole.nextSetBit(block + 1);
-            if (block < 0) {
-                block = index.blocks();
-                entered = false;
-                return false;
-            }
-            entries.enter(contents.blocks().read(block));
-            if (from != null) {
-                entries.startAt(from);
-            }
-            entered = true;
-        }
-        return true;
+        return entries.next();
     }
 
     @Override

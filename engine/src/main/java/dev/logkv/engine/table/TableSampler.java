@@ -5,13 +5,19 @@ import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.SampledEntry;
 import dev.logkv.engine.base.entry.Strata;
 import dev.logkv.engine.base.entry.ValueReference;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.piece.Access;
+import dev.logkv.engine.table.piece.Piece;
+import dev.logkv.engine.table.piece.PieceCursor;
+import dev.logkv.engine.table.piece.PieceReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Draws a byte-weighted sample of a table and of the values that it points to. It reads about one
- * block per sampled entry, and more only if a few large values make up most of the value bytes. Not
+ * piece per sampled entry, and more only if a few large values make up most of the value bytes. Not
  * thread-safe.
  */
 public final class TableSampler {
@@ -29,44 +35,33 @@ public final class TableSampler {
 
     /**
      * A sample of values is representative only if no single value, scaled by its weight, exceeds
-     * 1/8 of the total. This limit does not apply once all blocks are read.
+     * 1/8 of the total. This limit does not apply once all pieces are read.
      */
     private static final int LARGEST_PART = 8;
 
-    /** The factor by which the number of blocks read grows after an unrepresentative sample. */
+    /** The factor by which the number of pieces read grows after an unrepresentative sample. */
     private static final int GROWTH = 4;
-
-    /**
-     * The bytes of overhead per entry: its offset in the block, and its slot in the table's hash
-     * index.
-     */
-    private static final int OVERHEAD_BYTES = 10;
 
     /**
      * A sample of a table.
      *
-     * @param blocksRead the number of blocks read to draw the sample
+     * @param piecesRead the number of pieces read to draw the sample
      */
-    public record Sample(List<SampledEntry> entries, int blocksRead) {
+    public record Sample(List<SampledEntry> entries, int piecesRead) {
 
         public static final Sample EMPTY = new Sample(List.of(), 0);
     }
 
     private final TableFooter footer;
-    private final BlockIndex index;
-    private final TableContents contents;
-    private final BlockCursor cursor;
+    private final PieceReader index;
+    private final PieceCursor cursor = new PieceCursor(false);
     private final SplittableRandom random;
-    private int blocksRead;
+    private int piecesRead;
 
     private TableSampler(Table table) {
 
         this.footer = table.footer();
-        this.index = table.contents().index();
-        // Read through a separate TableContents, so that sampling does not count as a block's first
-        // access, at which other readers verify the block.
-        this.contents = table.contents();
-        this.cursor = new BlockCursor();
+        this.index = table.reader();
         this.random = new SplittableRandom(table.hashSeed() ^ table.number());
     }
 
@@ -75,7 +70,7 @@ public final class TableSampler {
      * plus the size of the values that it points to.
      *
      * @param count the number of entries to draw from the file, and again from the values
-     * @throws LogKVException.Corruption if a block is corrupt
+     * @throws LogKVException.Corruption if a piece is corrupt
      */
     public static Sample sample(Table table, int count) {
         if (table.properties().entries() == 0) {
@@ -84,7 +79,7 @@ public final class TableSampler {
         TableSampler sampler = new TableSampler(table);
         List<SampledEntry> sample = sampler.ofFile(count);
         sample.addAll(sampler.ofValues(count));
-        return new Sample(List.copyOf(sample), sampler.blocksRead);
+        return new Sample(List.copyOf(sample), sampler.piecesRead);
     }
 
     /** Returns the bytes of a table's file that its range tombstones take. */
@@ -94,35 +89,50 @@ public final class TableSampler {
     }
 
     private List<SampledEntry> ofFile(int count) {
-        int last = index.blocks() - 1;
+        int last = index.pieces() - 1;
         long start = index.offset(0);
         double storedBytes = index.offset(last) + index.storedBytes(last) - start;
         long weight = (footer.properties().fileBytes() - footer.deletionsBytes()) / count;
         Strata offsets = new Strata(storedBytes / count, random);
         List<SampledEntry> sample = new ArrayList<>();
         while (offsets.next() < storedBytes) {
-            int block = index.blockAt(start + (long) offsets.next());
-            double end = block == last ? storedBytes : index.offset(block + 1) - start;
-            addFromBlock(block, offsets.takeBefore(end), weight, sample);
+            int piece = pieceAt(start + (long) offsets.next());
+            double end = piece == last ? storedBytes : index.offset(piece + 1) - start;
+            addFromPiece(piece, offsets.takeBefore(end), weight, sample);
         }
         return sample;
     }
 
-    private EntryBlock read(int block) {
-        blocksRead++;
-        return contents.readAlone(block);
+    private Piece read(int piece) {
+        piecesRead++;
+        return index.read(piece, Access.BULK);
     }
 
-    private void addFromBlock(int block, int count, long weight, List<SampledEntry> sample) {
-        EntryBlock read = read(block);
+    /** Returns the last piece that starts at or before a file offset, or 0. */
+    private int pieceAt(long offset) {
+        int low = 0;
+        int high = index.pieces() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (index.offset(middle) <= offset) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private void addFromPiece(int piece, int count, long weight, List<SampledEntry> sample) {
+        Piece read = read(piece);
         long total = 0;
-        for (cursor.enter(read); cursor.next(); ) {
-            total += cursor.entryBytes() + OVERHEAD_BYTES;
+        for (cursor.enter(read, null, null); cursor.step(); ) {
+            total += SampledEntry.sizeOf(cursor.operation());
         }
         Strata points = new Strata((double) total / count, random);
         long position = 0;
-        for (cursor.enter(read); cursor.next(); ) {
-            position += cursor.entryBytes() + OVERHEAD_BYTES;
+        for (cursor.enter(read, null, null); cursor.step(); ) {
+            position += SampledEntry.sizeOf(cursor.operation());
             int hits = points.takeBefore((double) position);
             if (hits > 0) {
                 sample.add(
@@ -132,17 +142,17 @@ public final class TableSampler {
     }
 
     /**
-     * Samples the values that the table points to in the value log. Retries with more blocks until
-     * the sample is representative or all blocks have been read.
+     * Samples the values that the table points to in the value log. Retries with more pieces until
+     * the sample is representative or all pieces have been read.
      */
     private List<SampledEntry> ofValues(int count) {
         TableProperties properties = footer.properties();
         long total = properties.references().stream().mapToLong(ValueReference::bytes).sum();
         List<SampledEntry> sample = List.of();
         if (total > properties.fileBytes() / NEGLIGIBLE_PART) {
-            for (long blocks = count; sample.isEmpty(); blocks *= GROWTH) {
-                sample = ofValues(count, total, (int) Math.min(blocks, index.blocks()));
-                if (blocks >= index.blocks()) {
+            for (long pieces = count; sample.isEmpty(); pieces *= GROWTH) {
+                sample = ofValues(count, total, (int) Math.min(pieces, index.pieces()));
+                if (pieces >= index.pieces()) {
                     break;
                 }
             }
@@ -151,20 +161,20 @@ public final class TableSampler {
     }
 
     /**
-     * Samples the values that {@code blocks} of the table's blocks point to. Returns an empty list
+     * Samples the values that {@code pieces} of the table's pieces point to. Returns an empty list
      * if the sample is not representative.
      */
-    private List<SampledEntry> ofValues(int count, long total, int blocks) {
-        double factor = (double) index.blocks() / blocks;
+    private List<SampledEntry> ofValues(int count, long total, int pieces) {
+        double factor = (double) index.pieces() / pieces;
         Strata places = new Strata(factor, random);
         Strata points = new Strata((double) total / count, random);
         List<SampledEntry> sample = new ArrayList<>();
         double found = 0;
         double largest = 0;
-        while (places.next() < index.blocks()) {
-            int block = (int) places.next();
-            double weight = factor * places.takeBefore(block + 1);
-            for (cursor.enter(read(block)); cursor.next(); ) {
+        while (places.next() < index.pieces()) {
+            int piece = (int) places.next();
+            double weight = factor * places.takeBefore(piece + 1);
+            for (cursor.enter(read(piece), null, null); cursor.step(); ) {
                 Operation operation = cursor.operation();
                 if (operation.isSeparated()) {
                     found += weight * operation.inlineBytes();
@@ -180,7 +190,7 @@ public final class TableSampler {
         boolean isRepresentative =
                 Math.abs(found - total) * ERROR_PART <= total && largest * LARGEST_PART <= total;
         double scale = (double) total / sample.stream().mapToLong(SampledEntry::bytes).sum();
-        return isRepresentative || blocks == index.blocks()
+        return isRepresentative || pieces == index.pieces()
                 ? sample.stream().map(entry -> entry.scaled(scale)).toList()
                 : List.of();
     }

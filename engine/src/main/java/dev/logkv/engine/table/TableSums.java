@@ -2,11 +2,22 @@ package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.table.format.DeletionsSection;
+import dev.logkv.engine.table.format.DictionarySection;
+import dev.logkv.engine.table.format.LocatorLines;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.piece.RebuiltIndex;
+import dev.logkv.engine.table.piece.TableBody;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the checksums of all parts of a table, and that the padding, which has no checksum, is
+ * Verifies the checksums of all parts of a table, and that the padding, which may have none, is
  * zero.
  */
 final class TableSums {
@@ -19,88 +30,100 @@ final class TableSums {
      * @throws LogKVException.Corruption if anything in it has changed since it was written
      */
     static void check(Table table) {
-        TableContents contents = table.contents();
-        BlockIndex index = contents.index();
-        for (int block = 0; block < index.blocks(); block++) {
-            contents.blocks().checkStored(block);
-        }
-        for (int page = 0; page < LocatorLayout.pages(table.footer().locatorLines()); page++) {
-            contents.locator().verifyPage(page);
-        }
-        checkMetadata(table, index);
+        table.footer().index().check(table.bytes(), table.name());
+        checkRest(table);
+        table.body().sections().forEach(section -> section.check(table.bytes(), table.name()));
     }
 
     /**
-     * Verifies all parts except the blocks and the locator, even if they were verified earlier.
+     * Verifies all parts except the index, the pieces and the locator.
      *
      * @throws LogKVException.Corruption if any has changed since it was written
      */
-    static void checkMetadata(Table table, BlockIndex index) {
+    static void checkRest(Table table) {
         MemorySegment file = table.bytes();
-        TableFooter footer = table.footer();
-        BlockIndex.verify(file, footer, table.name());
-        checkDictionaries(
+        checkGaps(
                 file,
-                footer,
-                index,
                 table.name(),
+                table.footer(),
+                table.body().reader(),
                 problem -> {
                     throw problem;
                 });
-        int last = index.blocks() - 1;
-        checkPadding(
-                table, last < 0 ? TableHeader.BYTES : index.offset(last) + index.storedBytes(last));
-        DeletionsSection.read(file, footer, table.name());
+        DeletionsSection.read(file, table.footer(), table.name());
         TableHeader.check(file, table.name(), table.number());
         TableFooter.read(file, table.name(), table.storeId(), table.number());
     }
 
     /**
-     * Verifies the dictionaries, which fill the gaps between the blocks.
+     * Verifies what is between the pieces, which is dictionaries, and the padding after them.
      *
-     * @param index a verified index
-     * @param problems receives the error for each corrupt dictionary
+     * @param problems receives the error for each corrupt part
      */
-    static void checkDictionaries(
+    static void checkGaps(
             MemorySegment file,
-            TableFooter footer,
-            BlockIndex index,
             String name,
+            TableFooter footer,
+            PieceReader index,
             Consumer<LogKVException.Corruption> problems) {
         long end = TableHeader.BYTES;
-        for (int block = 0; footer.mayHaveDictionaries() && block < index.blocks(); block++) {
-            if (index.offset(block) != end) {
-                try {
-                    DictionarySection.check(file, end, index.offset(block), name);
-                } catch (LogKVException.Corruption problem) {
-                    problems.accept(problem);
-                }
+        for (int piece = 0; piece < index.pieces(); piece++) {
+            long offset = index.offset(piece);
+            long bytes = index.storedBytes(piece);
+            if (offset < TableHeader.BYTES
+                    || bytes <= 0
+                    || bytes > footer.locatorOffset() - offset) {
+                throw new LogKVException.Corruption(
+                        name,
+                        footer.indexOffset(),
+                        "the index has an invalid entry for piece " + piece);
             }
-            end = index.offset(block) + index.storedBytes(block);
+            try {
+                if (offset != end) {
+                    DictionarySection.check(file, end, offset, name);
+                }
+            } catch (LogKVException.Corruption problem) {
+                problems.accept(problem);
+            }
+            end = offset + bytes;
+        }
+        long locator = footer.locatorOffset();
+        if (locator - end >= LocatorLines.LINE_BYTES) {
+            problems.accept(
+                    new LogKVException.Corruption(
+                            name,
+                            end,
+                            "the locator starts at offset "
+                                    + locator
+                                    + ", not right after the data"));
+        } else if (LongStream.range(end, locator).anyMatch(at -> file.get(Layouts.U8, at) != 0)) {
+            problems.accept(new LogKVException.Corruption(name, end, "padding is not zero"));
         }
     }
 
     /**
-     * Checks the padding between the last block and the locator.
+     * Verifies the index of a table that may be corrupt.
      *
-     * @param from the end offset of the last block
+     * @param problems receives what is corrupt of the index and of the dictionaries
+     * @return null if the index is intact, and otherwise a replacement
      */
-    static void checkPadding(Table table, long from) {
-        long to = table.footer().locatorOffset();
-        if (to - from < 0 || to - from >= LocatorLayout.LINE_BYTES) {
-            throw corruption(
-                    table,
-                    from,
-                    "the locator starts at offset " + to + ", not right after the data blocks");
-        }
-        for (long at = from; at < to; at++) {
-            if (table.bytes().get(Layouts.U8, at) != 0) {
-                throw corruption(table, at, "padding is not zero");
+    static @Nullable RebuiltIndex rebuildIfCorrupt(
+            MemorySegment file,
+            String name,
+            TableFooter footer,
+            TableBody body,
+            Consumer<LogKVException.Corruption> problems) {
+        try {
+            if (!footer.isSubstitute()) {
+                footer.index().check(file, name);
+                PieceReader index = body.reader();
+                checkGaps(file, name, footer, index, problems);
+                IntStream.range(0, index.pieces()).forEach(index::separator);
+                return null;
             }
+        } catch (LogKVException.Corruption problem) {
+            problems.accept(problem);
         }
-    }
-
-    private static LogKVException.Corruption corruption(Table table, long offset, String problem) {
-        return new LogKVException.Corruption(table.name(), offset, problem);
+        return body.rebuildIndex();
     }
 }

@@ -8,7 +8,7 @@ import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.base.fs.SharingViolations;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.store.admin.OtherDatabase;
-import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.table.format.Compressors;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.engine.tree.version.NodeMarker;
 import dev.logkv.engine.tree.version.StoreIds;

@@ -8,7 +8,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.retention.HoldDump;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.table.TableDump;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.ManifestDump;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import java.io.IOException;

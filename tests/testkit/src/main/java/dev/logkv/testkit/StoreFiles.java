@@ -3,7 +3,7 @@ package dev.logkv.testkit;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Manifest;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.engine.tree.version.Run;

@@ -8,6 +8,9 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -63,7 +66,7 @@ public class TableBenchmark {
     public void setUp() throws IOException {
         path = Files.createTempDirectory("logkv-micro-");
         directory = new DiskFileSystem().openDirectory(path);
-        var settings = new TableSettings(new UUID(1, 2), SEED, TableSettings.BLOCK_BYTES, null);
+        var settings = new TableSettings(new UUID(1, 2), SEED, TableSettings.BATCH_BYTES, null);
         try (Entries entries = new Entries(ENTRIES, false);
                 TableWriter writer = TableWriter.create(directory, 1, settings)) {
             Operation operation = new Operation();
@@ -79,9 +82,9 @@ public class TableBenchmark {
             step++;
         }
         misses = new Misses(64 << 20);
-        block = arena.allocate(TableSettings.BLOCK_BYTES);
-        array = new byte[TableSettings.BLOCK_BYTES];
-        numbers = new long[TableSettings.BLOCK_BYTES / 125];
+        block = arena.allocate(TableSettings.BATCH_BYTES);
+        array = new byte[TableSettings.BATCH_BYTES];
+        numbers = new long[TableSettings.BATCH_BYTES / 125];
         Arrays.setAll(numbers, i -> i * 10L);
     }
 

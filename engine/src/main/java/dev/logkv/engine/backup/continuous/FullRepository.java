@@ -9,7 +9,7 @@ import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.store.checkpoint.StoredState;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -23,7 +23,7 @@ import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.store.checkpoint.StoredState.LogPart;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.TableMeta;

@@ -8,7 +8,7 @@ import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.store.checkpoint.StoredState;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package dev.logkv.engine.base.cache;
 
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
  * and then checks that the ring has not wrapped over that position. A large entry is a chain of
  * <i>fragments</i> in several chunks.
- *
- * <p>A <i>shared</i> entry is read in place. Its chunk is therefore never reused, but left to the
- * garbage collector after its eviction.
  *
  * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
  * get the next chunk.
@@ -54,26 +50,46 @@ final class BlockCache {
     private static final int LENGTH_AT = 28;
     private static final int HEADER_BYTES = 32;
 
-    // A slot: the position divided by the alignment, the bit PREFETCHED, and 7 bits of the hash.
+    // A slot: the position divided by the alignment, two flags, and 6 bits of the hash.
     private static final int ALIGNMENT = 16;
     private static final int POSITION_SHIFT = 8;
     private static final long PREFETCHED = 0x80;
-    private static final long TAG_MASK = 0x7f;
+    private static final long SHARED = 0x40;
+    private static final long TAG_MASK = 0x3f;
 
     /** The number of hash table slots that a key may use. Together they fill one cache line. */
     private static final int WAYS = 8;
 
     private static final int BYTES_PER_SLOT = 1024;
 
-    /** The {@link MissHistory} has a slot for each 4 KiB of the cache, up to this many. */
+    /** The {@link MissHistory} has a slot for each KiB of the cache, up to this many. */
     private static final int HISTORY_SLOTS_MAX = 1 << 16;
 
-    private static final int HISTORY_SLOTS_PER_CHUNK = 32;
+    private static final int HISTORY_SLOTS_PER_CHUNK = 128;
+
+    /** Entries that fill ten caches reach this many quick misses in a row once in 8,000 reads. */
+    private static final int HOT_MISSES = 4;
 
     private static final VarHandle I64 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final VarHandle I32 =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+    /** How readers use an entry. */
+    enum Use {
+        COPIED,
+
+        /**
+         * Loaded for a read that missed and will be retried, which then does not count as a hit.
+         */
+        PREFETCHED,
+
+        /**
+         * Read in place, if it is small. Its chunk is never reused, but left to the garbage
+         * collector.
+         */
+        SHARED
+    }
 
     /** The chunk to which some threads append. Its fields are guarded by itself. */
     private static final class Lane {
@@ -152,20 +168,14 @@ final class BlockCache {
         return chunkCount() >= chunksMax;
     }
 
-    /** Counts a miss, and returns whether the entry is read often enough to be admitted. */
-    boolean isHot(long file, long offset, int bytes) {
-        return isHot(file, offset, bytes, capacityBytes() / 2);
-    }
-
     /**
-     * Like {@link #isHot}. But until the cache is full, an admission evicts nothing, so the misses
-     * of an entry then count however far apart they are.
+     * Counts a miss, and returns whether the entry is read often enough to be admitted. Until the
+     * cache is full, an admission evicts nothing, so a second miss is then enough.
      */
-    boolean isHotOrFits(long file, long offset, int bytes) {
-        return isHot(file, offset, bytes, isFull() ? capacityBytes() / 2 : Long.MAX_VALUE);
-    }
-
-    private boolean isHot(long file, long offset, int bytes, long intervalBytes) {
+    boolean admits(long file, long offset, int bytes) {
+        if (bytes > entryBytesMax()) {
+            return false;
+        }
         MissHistory known = history;
         if (known == null) {
             known =
@@ -173,72 +183,14 @@ final class BlockCache {
                             Math.min(chunks.length * HISTORY_SLOTS_PER_CHUNK, HISTORY_SLOTS_MAX));
             history = known;
         }
-        return known.isHot(hash(file, offset), bytes, intervalBytes);
-    }
-
-    /**
-     * Returns a copy of an entry, or null.
-     *
-     * @param scratch a buffer that is filled and returned if the entry fits into it
-     */
-    byte @Nullable [] get(long file, long offset, byte[] scratch) {
-        AtomicLongArray table = slots;
-        if (table == null) {
-            return null;
-        }
         long hash = hash(file, offset);
-        int first = firstWay(table, hash);
-        for (int i = first; i < first + WAYS; i++) {
-            long slot = table.getAcquire(i);
-            byte[] copy =
-                    ((slot ^ hash) & TAG_MASK) == 0
-                            ? copy(positionOf(slot), file, offset, scratch)
-                            : null;
-            if (copy != null) {
-                if ((slot & PREFETCHED) == 0 || !table.compareAndSet(i, slot, slot & ~PREFETCHED)) {
-                    hits.increment();
-                }
-                return copy;
-            }
-        }
-        return null;
+        return isFull()
+                ? known.isHot(hash, bytes, HOT_MISSES, capacityBytes() / 2)
+                : known.isHot(hash, bytes, 2, Long.MAX_VALUE);
     }
 
-    private byte @Nullable [] copy(long first, long file, long offset, byte[] scratch) {
-        byte[] copy = null;
-        long position = first;
-        for (int done = 0; ; ) {
-            byte[] chunk = chunkWith(position, file, offset);
-            if (chunk == null) {
-                return null;
-            }
-            int at = offsetOf(position);
-            long next = (long) I64.get(chunk, at + NEXT_AT);
-            int rest = (int) I32.get(chunk, at + REST_AT);
-            int length = (int) I32.get(chunk, at + LENGTH_AT);
-            if (isOverwritten(position)) {
-                return null; // the header may be garbage
-            }
-            if (copy == null) {
-                copy = rest <= scratch.length ? scratch : new byte[rest];
-            }
-            System.arraycopy(chunk, at + HEADER_BYTES, copy, done, length);
-            if (isOverwritten(position)) {
-                return null;
-            } else if (length == rest) {
-                return copy;
-            }
-            done += length;
-            position = next;
-        }
-    }
-
-    /**
-     * Returns an entry that {@link #share} has stored, or null. The result is a slice of the
-     * cache's chunk, not a copy. It stays valid after an eviction, because that chunk is never
-     * reused.
-     */
-    @Nullable MemorySegment shared(long file, long offset) {
+    /** Returns an entry, or null. */
+    @Nullable CacheEntry find(long file, long offset) {
         AtomicLongArray table = slots;
         if (table == null) {
             return null;
@@ -250,14 +202,53 @@ final class BlockCache {
             long position = positionOf(slot);
             byte[] chunk =
                     ((slot ^ hash) & TAG_MASK) == 0 ? chunkWith(position, file, offset) : null;
+            int bytes = chunk == null ? 0 : (int) I32.get(chunk, offsetOf(position) + REST_AT);
             if (chunk != null && !isOverwritten(position)) {
-                hits.increment();
-                int at = offsetOf(position);
-                return MemorySegment.ofArray(chunk)
-                        .asSlice(at + HEADER_BYTES, (int) I32.get(chunk, at + LENGTH_AT));
+                if ((slot & PREFETCHED) == 0 || !table.compareAndSet(i, slot, slot & ~PREFETCHED)) {
+                    hits.increment();
+                }
+                return new CacheEntry(
+                        this,
+                        position,
+                        bytes,
+                        (slot & SHARED) != 0 ? chunk : null,
+                        offsetOf(position) + HEADER_BYTES);
             }
         }
         return null;
+    }
+
+    /** Implements {@link CacheEntry#copy} for the entry at a position. */
+    boolean copy(long first, int from, byte[] target, int to, int count) {
+        long position = first;
+        for (int passed = 0; passed < from + count; ) {
+            byte[] chunk = chunks[chunkOf(position)];
+            if (chunk == null) {
+                return false;
+            }
+            int at = offsetOf(position);
+            long next = (long) I64.get(chunk, at + NEXT_AT);
+            int length = (int) I32.get(chunk, at + LENGTH_AT);
+            if (isOverwritten(position)) {
+                return false; // the header may be garbage
+            }
+            int start = Math.max(from, passed);
+            int wanted = Math.min(from + count, passed + length) - start;
+            if (wanted > 0) {
+                System.arraycopy(
+                        chunk,
+                        at + HEADER_BYTES + start - passed,
+                        target,
+                        to + start - from,
+                        wanted);
+            }
+            if (isOverwritten(position)) {
+                return false;
+            }
+            passed += length;
+            position = next;
+        }
+        return true;
     }
 
     /**
@@ -280,28 +271,16 @@ final class BlockCache {
         return position < tail;
     }
 
-    /**
-     * Stores a copy of an entry, unless it is too large.
-     *
-     * @param isPrefetched whether the entry was loaded for a read that missed and will be retried.
-     *     The entry's first use then does not count as a hit
-     */
-    void put(long file, long offset, byte[] bytes, boolean isPrefetched) {
+    /** Stores a copy of an entry, unless it is too large. */
+    void put(long file, long offset, byte[] bytes, Use use) {
         if (bytes.length <= entryBytesMax()) {
-            publish(file, offset, append(file, offset, bytes, false), isPrefetched);
+            boolean isShared = use == Use.SHARED && bytes.length <= SMALL_ENTRY_BYTES_MAX;
+            long flags = isShared ? SHARED : use == Use.PREFETCHED ? PREFETCHED : 0;
+            publish(file, offset, append(file, offset, bytes, isShared), flags);
         }
     }
 
-    /**
-     * Stores a copy of a small entry for {@link #shared}. Its key must never be used for {@link
-     * #put}.
-     */
-    void share(long file, long offset, byte[] bytes) {
-        assert bytes.length <= SMALL_ENTRY_BYTES_MAX; // otherwise it may have several fragments
-        publish(file, offset, append(file, offset, bytes, true), false);
-    }
-
-    private void publish(long file, long offset, long position, boolean isPrefetched) {
+    private void publish(long file, long offset, long position, long flags) {
         AtomicLongArray table = slots;
         if (position == 0 || table == null) {
             return;
@@ -316,8 +295,8 @@ final class BlockCache {
                             ? i
                             : oldest;
         }
-        long flags = (isPrefetched ? PREFETCHED : 0) | (hash & TAG_MASK);
-        table.setRelease(oldest, ((position / ALIGNMENT) << POSITION_SHIFT) | flags);
+        table.setRelease(
+                oldest, ((position / ALIGNMENT) << POSITION_SHIFT) | flags | (hash & TAG_MASK));
     }
 
     /**
@@ -331,7 +310,8 @@ final class BlockCache {
             int end = bytes.length;
             do {
                 int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
-                // A small entry is one fragment, which its own eviction of a chunk cannot hit.
+                // Never split a small entry: in a small cache, getting the next chunk could
+                // evict the fragment that was just written.
                 boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
                 if (lane.chunk == null || !fits || lane.position < tail) {
                     nextChunk(lane);

@@ -8,8 +8,9 @@ import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.engine.serving.CacheOnly;
 import java.io.Serial;
 import java.lang.foreign.MemorySegment;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CachedFile {
 
-    /** The longest range for {@link #read}. */
+    /** The longest range for {@link #read} and {@link #copy}. */
     public static final int READ_BYTES_MAX = BlockCache.SMALL_ENTRY_BYTES_MAX;
 
-    /**
-     * A full cache admits one decompressed block in this many. Hot blocks soon get in, and
-     * uniformly random reads of a store that exceeds the cache seldom pay the cost of caching a
-     * block.
-     */
-    private static final int ADMITTED_PART = 16;
+    /** The unit in which {@link #copy} reads and caches a file. */
+    private static final int PAGE_BYTES = 4 << 10;
 
     private static final int PIECE_BYTES = 64 << 10;
-    private static final byte[] NO_SCRATCH = new byte[0];
     private static final AtomicLong IDS = new AtomicLong();
 
     /**
@@ -78,48 +74,95 @@ public final class CachedFile {
      *     must then read through the mapping
      */
     public byte @Nullable [] read(long offset, int length, int checksum) {
-        return read(offset, length, checksum, () -> {});
-    }
-
-    /** Like {@link #read(long, int, int)}, and runs an action if the caller waits for the disk. */
-    public byte @Nullable [] read(long offset, int length, int checksum, Runnable onDiskRead) {
         Residency store = residency;
         if (store == null || length > READ_BYTES_MAX) {
             return null;
         }
-        byte[] cached = store.shared().blocks().get(id, offset, NO_SCRATCH);
-        if (cached != null && cached.length == length) {
-            return cached;
+        CacheEntry cached = store.shared().blocks().find(id, offset);
+        byte[] bytes = cached == null ? null : cached.toArray();
+        if (bytes != null && bytes.length == length) {
+            return bytes;
         }
-        store.shared().countMiss();
-        if (isResident(offset, length)) {
-            byte[] bytes = new byte[length];
-            boolean isRead = buffered.read(store.directory(), name, offset, bytes);
-            return isRead ? cacheIfIntact(store, offset, bytes, checksum, false) : null;
-        }
-        if (CacheOnly.isActive()) {
-            throw new Miss(() -> fetch(store, offset, length, checksum, true));
-        }
-        onDiskRead.run();
-        return fetch(store, offset, length, checksum, false);
+        return fetch(store, offset, length, length, read -> StoredChecksum.of(read) == checksum);
     }
 
+    /**
+     * Copies a range without touching the mapping. Its pages pass through the block cache, and are
+     * not verified.
+     *
+     * @return false if the range is too long or unreadable
+     */
+    public boolean copy(long offset, byte[] target, int to, int count) {
+        Residency store = residency;
+        if (store == null || count > READ_BYTES_MAX) {
+            return false;
+        }
+        for (int done = 0; done < count; ) {
+            long page = (offset + done) & -PAGE_BYTES;
+            int from = (int) (offset + done - page);
+            int wanted = Math.min(count - done, PAGE_BYTES - from);
+            CacheEntry cached = store.shared().blocks().find(id, page);
+            if (cached == null || !cached.copy(from, target, to + done, wanted)) {
+                long end =
+                        Math.min(
+                                (offset + count + PAGE_BYTES - 1) & -PAGE_BYTES,
+                                mapping.byteSize());
+                byte[] pages = fetch(store, page, (int) (end - page), PAGE_BYTES, _ -> true);
+                if (pages != null) {
+                    System.arraycopy(pages, from, target, to + done, count - done);
+                }
+                return pages != null;
+            }
+            done += wanted;
+        }
+        return true;
+    }
+
+    /**
+     * Reads a range that the block cache lacks, and caches it in entries of some length. Returns
+     * null if it is unreadable or not intact.
+     */
     private byte @Nullable [] fetch(
-            Residency store, long offset, int length, int checksum, boolean isPrefetch) {
-        byte[] bytes = new byte[length];
-        boolean isDirect = store.shared().bypassesPageCache(id, offset);
-        return readFromDisk(store, offset, bytes, isDirect)
-                ? cacheIfIntact(store, offset, bytes, checksum, isPrefetch)
-                : null;
-    }
-
-    private byte @Nullable [] cacheIfIntact(
-            Residency store, long offset, byte[] bytes, int checksum, boolean isPrefetch) {
-        if (StoredChecksum.of(bytes) != checksum) {
-            return null;
+            Residency store, long offset, int length, int entryBytes, Predicate<byte[]> isIntact) {
+        store.shared().countMiss();
+        boolean isResident = isResident(offset, length);
+        boolean isPrefetch = !isResident && CacheOnly.isActive();
+        Supplier<byte @Nullable []> read =
+                () -> {
+                    byte[] bytes = new byte[length];
+                    boolean isRead =
+                            isResident
+                                    ? buffered.read(store.directory(), name, offset, bytes)
+                                    : readFromDisk(
+                                            store,
+                                            offset,
+                                            bytes,
+                                            store.shared().bypassesPageCache(id, offset));
+                    if (!isRead || !isIntact.test(bytes)) {
+                        return null;
+                    }
+                    for (int at = 0; at < length; at += entryBytes) {
+                        byte[] entry =
+                                length <= entryBytes
+                                        ? bytes
+                                        : Arrays.copyOfRange(
+                                                bytes, at, Math.min(at + entryBytes, length));
+                        store.shared()
+                                .blocks()
+                                .put(
+                                        id,
+                                        offset + at,
+                                        entry,
+                                        isPrefetch
+                                                ? BlockCache.Use.PREFETCHED
+                                                : BlockCache.Use.COPIED);
+                    }
+                    return bytes;
+                };
+        if (isPrefetch) {
+            throw new Miss(read::get);
         }
-        store.shared().blocks().put(id, offset, bytes, isPrefetch);
-        return bytes;
+        return read.get();
     }
 
     private boolean readFromDisk(Residency store, long offset, byte[] bytes, boolean triesDirect) {
@@ -135,87 +178,36 @@ public final class CachedFile {
         }
     }
 
-    /**
-     * Returns a copy of the decompressed form of the block at an offset, or null.
-     *
-     * @param scratch a buffer that is filled and returned if the block fits into it
-     */
-    public byte @Nullable [] decompressed(long offset, byte[] scratch) {
-        Residency store = residency;
-        if (store == null) {
-            return null;
-        }
-        byte[] cached = store.shared().blocks().get(id, ~offset, scratch);
-        // If memory is scarce, the following read of the compressed block counts the hit or miss.
-        if (cached == null && !store.isScarce()) {
-            store.shared().countMiss();
-        }
-        return cached;
+    /** Returns the decoded form of the part of the file at an offset, or null. */
+    public @Nullable CacheEntry decoded(long offset) {
+        return residency == null ? null : residency.shared().blocks().find(id, ~offset);
     }
 
-    /** Returns whether a block is worth decompressing completely, for {@link #keep}. */
-    public boolean admits() {
+    /** Counts a miss of {@link #decoded}, and returns whether to {@link #keep} that part. */
+    public boolean admits(long offset, int bytes) {
         if (residency == null) {
             return false;
         }
-        BlockCache cache = residency.shared().blocks();
-        return !cache.isFull() || (cache.capacityBytes() > 0 && isOneIn(ADMITTED_PART));
-    }
-
-    /**
-     * Like {@link #admits}, for a large value. Values that are seldom read must not displace the
-     * hot small blocks: an admission can start a chain of evictions around the whole ring, in which
-     * each hot block misses {@link #ADMITTED_PART} times.
-     */
-    public boolean admitsLarge(long offset, int bytes) {
-        if (residency == null) {
-            return false;
-        }
-        BlockCache cache = residency.shared().blocks();
-        return bytes <= cache.entryBytesMax()
-                && (cache.bytes() + bytes <= cache.capacityBytes() / 2
-                        || cache.isHot(id, offset, bytes));
-    }
-
-    /**
-     * Returns a block's <i>image</i>, which is its verified and decompressed form in the block
-     * cache, or null. The image is not copied. The caller counts a miss with {@link #missImage}.
-     */
-    public @Nullable MemorySegment image(int block) {
-        return residency == null ? null : residency.shared().blocks().shared(id, imageKey(block));
-    }
-
-    /**
-     * Counts a miss of a block's {@link #image}, and caches one if the block keeps being read.
-     *
-     * @param bytes about the size of the image, which must be at most {@link #READ_BYTES_MAX}
-     */
-    public void missImage(int block, int bytes, Supplier<byte[]> image) {
-        if (residency != null) {
+        if (!residency.isScarce()) { // otherwise, the read of the stored bytes has counted
             residency.shared().countMiss();
-            BlockCache cache = residency.shared().blocks();
-            if (bytes <= cache.entryBytesMax() && cache.isHotOrFits(id, imageKey(block), bytes)) {
-                cache.share(id, imageKey(block), image.get());
-            }
         }
+        return residency.shared().blocks().admits(id, offset, bytes);
     }
 
     /**
-     * Returns the cache key of a block's image. Stored blocks use their file offset as the key, and
-     * decompressed ones {@code ~offset}, so images use a range far below both.
+     * Caches the {@link #decoded} form of the part at an offset. Readers share it in place, unless
+     * memory is scarce: the turnover is then so high that the cache must reuse its arrays.
      */
-    private static long imageKey(int block) {
-        return Long.MIN_VALUE + block;
-    }
-
-    private static boolean isOneIn(int count) {
-        return ThreadLocalRandom.current().nextInt(count) == 0;
-    }
-
-    /** Caches the {@link #decompressed} form of the block at an offset. */
-    public void keep(long offset, byte[] decompressed) {
+    public void keep(long offset, byte[] decoded) {
         if (residency != null) {
-            residency.shared().blocks().put(id, ~offset, decompressed, false);
+            residency
+                    .shared()
+                    .blocks()
+                    .put(
+                            id,
+                            ~offset,
+                            decoded,
+                            isScarce() ? BlockCache.Use.COPIED : BlockCache.Use.SHARED);
         }
     }
 

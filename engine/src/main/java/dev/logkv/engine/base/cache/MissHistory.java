@@ -4,15 +4,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Tells which large values and blocks are hot, by counting their recent misses. Time is measured in
- * the bytes of all such misses, so a value is hot if it keeps returning within an interval, such as
- * before the others could fill half of the cache. Thread-safe; a race or a collision only loses a
- * count.
+ * Tells which entries are hot, by counting their recent misses. Time is measured in the bytes of
+ * all misses, so an entry is hot if it keeps returning within an interval, such as before the
+ * others could fill half of the cache. Thread-safe; a race or a collision only loses a count.
  */
 final class MissHistory {
-
-    /** Values that fill ten caches reach this many quick misses in a row once in 8,000 reads. */
-    private static final int HOT_MISSES = 4;
 
     // An entry has the time of the last miss in KiB, then the count, and then a tag.
     private static final int TIME_BITS = 40;
@@ -27,8 +23,8 @@ final class MissHistory {
         entries = new AtomicLongArray(slots);
     }
 
-    /** Counts a miss, and returns whether the value is hot. */
-    boolean isHot(long hash, int bytes, long intervalBytes) {
+    /** Counts a miss, and returns whether the entry has had some misses in a row. */
+    boolean isHot(long hash, int bytes, int misses, long intervalBytes) {
         long now = missedBytes.addAndGet(bytes) >> KIB_BITS;
         int slot = (int) Math.unsignedMultiplyHigh(hash, entries.length());
         long tag = hash << TAG_SHIFT;
@@ -37,8 +33,7 @@ final class MissHistory {
                 (entry ^ tag) >>> TAG_SHIFT == 0
                         && ((now - entry) & TIME_MASK) <= intervalBytes >> KIB_BITS;
         long count = isQuick ? ((entry ^ tag) >>> TIME_BITS) + 1 : 1;
-        entries.setOpaque(
-                slot, count == HOT_MISSES ? 0 : tag | count << TIME_BITS | (now & TIME_MASK));
-        return count == HOT_MISSES;
+        entries.setOpaque(slot, count >= misses ? 0 : tag | count << TIME_BITS | (now & TIME_MASK));
+        return count >= misses;
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * they repeat the work. It is allocated on first use, if the {@link SideMemory} has room.
  * Thread-safe.
  *
- * @param <T> an array of a primitive type
+ * @param <T> an array whose elements need no synchronization
  */
 public final class SideArray<T> {
 
@@ -49,10 +49,11 @@ public final class SideArray<T> {
     }
 
     /**
-     * Returns a low-priority version of this array, for data that saves little work for its size.
-     * It cannot use the memory that {@link SideMemory} reserves for other arrays.
+     * Returns an array of objects of about some size. It saves little work for its size, so it
+     * cannot use the memory that {@link SideMemory} reserves for other arrays.
      */
-    public SideArray<T> large() {
+    public static <T> SideArray<T> large(
+            CachedFile file, long length, int elementBytes, IntFunction<T> factory) {
         return new SideArray<>(file, length, elementBytes, factory, true);
     }
 

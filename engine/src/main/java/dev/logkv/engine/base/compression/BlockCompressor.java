@@ -1,7 +1,6 @@
 package dev.logkv.engine.base.compression;
 
 import dev.logkv.Compression;
-import java.util.function.IntUnaryOperator;
 
 /**
  * Compresses table blocks. Thread-safe. {@link Compression#LZ4} is built in, and the engine finds
@@ -37,19 +36,4 @@ public interface BlockCompressor {
      * @throws RuntimeException if the output is not exactly {@code targetBytes} bytes long
      */
     void decompress(byte[] source, int sourceBytes, byte[] target, int targetBytes);
-
-    /**
-     * Decompresses a block incrementally, so that a point lookup can stop at the entry that it
-     * needs. The default implementation decompresses everything at once.
-     *
-     * @param target the output buffer, which may still contain an earlier block
-     * @return a function that decompresses until at least the given number of bytes is in {@code
-     *     target}, and returns how many are. One thread calls it, each time with a number that
-     *     exceeds the last result and is at most {@code targetBytes}
-     */
-    default IntUnaryOperator decompressOnDemand(
-            byte[] source, int sourceBytes, byte[] target, int targetBytes) {
-        decompress(source, sourceBytes, target, targetBytes);
-        return ignored -> targetBytes;
-    }
 }

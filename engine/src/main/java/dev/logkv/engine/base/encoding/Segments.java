@@ -26,12 +26,6 @@ public final class Segments {
                 : bytes.get(Layouts.U8, offset);
     }
 
-    public static short u16(MemorySegment bytes, long offset) {
-        return NATIVE.isInstance(bytes)
-                ? NATIVE.cast(bytes).get(Layouts.U16, offset)
-                : bytes.get(Layouts.U16, offset);
-    }
-
     public static long u64(MemorySegment bytes, long offset) {
         return NATIVE.isInstance(bytes)
                 ? NATIVE.cast(bytes).get(Layouts.U64, offset)

@@ -19,8 +19,13 @@ public final class StoredChecksum {
 
     /** Returns the checksum of an array. */
     public static int of(byte[] bytes) {
+        return of(bytes, 0, bytes.length);
+    }
+
+    /** Returns the checksum of a range of an array. */
+    public static int of(byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length);
+        crc.update(bytes, from, length);
         return (int) crc.getValue();
     }
 

@@ -86,21 +86,9 @@ public final class Varint {
         return lasts != 0 ? low : low | (source[index + Long.BYTES] & 0x7fL) << (7 * Long.BYTES);
     }
 
-    /**
-     * Returns how many bytes the varint at an index takes. It does not check the encoding; {@link
-     * #endChecked} does.
-     */
+    /** Returns how many bytes the varint at an index takes. It does not check the encoding. */
     public static int bytesAt(byte[] source, int index) {
         return Long.numberOfTrailingZeros(~Bytes.word(source, index) & TOP_BITS) / Byte.SIZE + 1;
-    }
-
-    /**
-     * Returns the index after a {@code long} in bytes that may be corrupt, or -1 if no valid,
-     * shortest encoding ends within the input.
-     */
-    public static int endChecked(byte[] source, int index, int end) {
-        int next = index + bytesAt(source, index);
-        return next <= end && (next == index + 1 || source[next - 1] > 0) ? next : -1;
     }
 
     /** Like {@link #readLongChecked}, and also -1 for a value that exceeds an {@code int}. */

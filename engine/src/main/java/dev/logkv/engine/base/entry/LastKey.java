@@ -1,7 +1,6 @@
 package dev.logkv.engine.base.entry;
 
 import dev.logkv.engine.base.encoding.KeyHash;
-import dev.logkv.engine.base.encoding.Segments;
 
 /**
  * Compares each key of an ordered sequence with a copy of the key before it. Both keys are kept as
@@ -33,8 +32,7 @@ public final class LastKey {
             next = new long[2 * count];
         }
         for (int i = 0; i < count; i++) {
-            int at = i * Long.BYTES;
-            next[i] = Segments.word(operation.bytes(), operation.keyOffset() + at, nextBytes - at);
+            next[i] = operation.keyWord(i * Long.BYTES);
         }
         if (nextBucket != bucket) {
             return nextBucket < bucket ? -1 : 1;
@@ -61,11 +59,8 @@ public final class LastKey {
         return (bytes + Long.BYTES - 1) >>> 3;
     }
 
-    /**
-     * Returns the shortest prefix of the next key that, together with its bucket, sorts after the
-     * last key.
-     */
-    public byte[] separator() {
+    /** Returns the length of the keys' common prefix, which is 0 if their buckets differ. */
+    public int sharedBytes() {
         int differs = firstDifference();
         int shared =
                 differs < 0
@@ -73,9 +68,7 @@ public final class LastKey {
                         : differs * Long.BYTES
                                 + Long.numberOfTrailingZeros(words[differs] ^ next[differs])
                                         / Byte.SIZE;
-        return bytesOf(
-                next,
-                bucket != nextBucket ? 0 : Math.min(Math.min(shared, keyBytes) + 1, nextBytes));
+        return bucket != nextBucket ? 0 : Math.min(shared, Math.min(keyBytes, nextBytes));
     }
 
     /** Makes the next key the last. */

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The key and the value of a DELETE_RANGE are the bounds of the range. DELETE_RANGE operations
  * occur only in the log, and value pointers only in tables.
  *
+ * <p>A table stores keys apart from values. Its operations have only their key in {@link #bytes},
+ * and get their value from a {@link ValueSource} when it is asked for.
+ *
  * <p>Most operations that a read uses are verified copies in arrays. The methods that copy and
  * compare keys and values read an array directly, which is faster than through {@link #bytes}.
  */
@@ -38,6 +41,8 @@ public final class Operation {
 
     /** The minimum size of an operation: kind, bucket, and the length of an empty key. */
     public static final int BYTES_MIN = 3;
+
+    private static final int DETACHED_BYTES_MAX = 8 << 10;
 
     /** The array that contains this operation, or null if only {@link #bytes} is known. */
     private byte @Nullable [] array;
@@ -55,6 +60,14 @@ public final class Operation {
     private long expiryMillis;
     private long keyOffset;
 
+    /** Has the value as its {@link #entry}. Null if the value follows the key. */
+    private @Nullable ValueSource source;
+
+    private int entry;
+
+    /** The value that {@link #valueMemory} has got from {@link #source}, or null. */
+    private @Nullable MemorySegment value;
+
     /** Whether a lookup may leave its result in a scratch array, until {@link #release}. */
     private boolean borrows;
 
@@ -71,14 +84,14 @@ public final class Operation {
     }
 
     /**
-     * Takes over one of the {@link ScratchArrays} if this instance is {@linkplain #borrowing
-     * borrowing}, and returns whether it has.
+     * Returns one of the {@link ScratchArrays} for a lookup, which this instance keeps until {@link
+     * #release}. Returns null unless it is {@linkplain #borrowing borrowing}.
      */
-    public boolean borrow(byte[] scratch) {
-        if (borrows) {
-            borrowed = scratch;
+    public byte @Nullable [] borrow() {
+        if (borrows && borrowed == null) {
+            borrowed = ScratchArrays.take();
         }
-        return borrows;
+        return borrowed;
     }
 
     /**
@@ -105,26 +118,34 @@ public final class Operation {
         return decode(isCommon(header) ? header : 0, index);
     }
 
-    /**
-     * Decodes a table operation in an array that may be corrupt. Reads only its header.
-     *
-     * @param index the start, less than {@code end}
-     * @return false unless a complete operation ends at or before {@code end}
-     */
-    public boolean atChecked(byte[] source, int index, int end) {
-        setArray(source);
-        long header = Bytes.word(source, index);
-        if (isCommon(header) && isShortest(header)) {
-            return decode(header, index).end() <= end;
+    /** Sets the fields that consecutive entries of a table mostly share. See {@link #atEntry}. */
+    public void describe(ValueSource values, byte kind, int bucket, long expiryMillis) {
+        setSource(values);
+        this.kind = kind;
+        this.bucket = bucket;
+        this.expiryMillis = expiryMillis;
+    }
+
+    /** Moves to an entry of the source that {@link #describe} has set. */
+    public void atEntry(int entry, byte[] keys, int keyOffset, int keyBytes, int valueBytes) {
+        setArray(keys);
+        this.entry = entry;
+        this.keyOffset = keyOffset;
+        this.keyBytes = keyBytes;
+        this.valueBytes = valueBytes;
+        value = null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    private void setSource(@Nullable ValueSource values) {
+        if (source != values) {
+            source = values;
         }
-        boolean isValid = tabledEndChecked(bytes(), index, end) >= 0;
-        if (isValid) {
-            readHeader(index);
-        }
-        return isValid;
+        value = null;
     }
 
     private Operation decode(long commonHeader, long offset) {
+        setSource(null);
         if (commonHeader == 0) {
             readHeader(offset);
         } else {
@@ -228,6 +249,8 @@ public final class Operation {
         } else {
             setBytes(other.bytes());
         }
+        setSource(other.source);
+        entry = other.entry;
         kind = other.kind;
         bucket = other.bucket;
         keyBytes = other.keyBytes;
@@ -236,7 +259,33 @@ public final class Operation {
         keyOffset = other.keyOffset;
     }
 
-    /** Returns the memory that contains this operation, which is read-only for an array. */
+    /** Returns a copy of this operation, with its value, that refers to no other memory. */
+    public Operation copy() {
+        int valueStart = headerBytes(kind) + keyBytes;
+        byte[] copy = new byte[valueStart + storedBytes()];
+        writeHeaderAndKey(copy, 0, kind);
+        copyValue(copy, valueStart);
+        return new Operation().at(copy, 0);
+    }
+
+    /**
+     * Returns an operation like this one that stays valid when this one is used for another lookup.
+     * A short value in a borrowed array is decoded now; for a long one, the result keeps that
+     * array.
+     */
+    public Operation detached() {
+        if (source != null && storedBytes() <= DETACHED_BYTES_MAX) {
+            return copy();
+        }
+        if (source != null) {
+            borrowed = null;
+        }
+        Operation same = new Operation();
+        same.copyFrom(this);
+        return same;
+    }
+
+    /** Returns the memory that contains the key, which is read-only for an array. */
     public MemorySegment bytes() {
         MemorySegment known = bytes;
         if (known == null) {
@@ -255,7 +304,32 @@ public final class Operation {
      * #isSeparated}, because then only a pointer into the value log follows the key.
      */
     public byte[] copyOfValue() {
-        return copy(valueOffset(), valueBytes);
+        return source != null
+                ? source.copyOfValue(entry, storedBytes())
+                : copy(valueOffset(), valueBytes);
+    }
+
+    public void copyKey(byte[] target, int at) {
+        copy(keyOffset, target, at, keyBytes);
+    }
+
+    /** Copies the value or its pointer, and may overwrite what follows it in the target. */
+    public void copyValue(byte[] target, int at) {
+        if (source == null) {
+            copy(valueOffset(), target, at, storedBytes());
+        } else if (value == null) {
+            source.copyValue(entry, storedBytes(), target, at);
+        } else {
+            Bytes.copy(value, 0, target, at, storedBytes());
+        }
+    }
+
+    private void copy(long offset, byte[] target, int at, int count) {
+        if (array == null) {
+            Bytes.copy(bytes(), offset, target, at, count);
+        } else {
+            System.arraycopy(array, (int) offset, target, at, count);
+        }
     }
 
     private byte[] copy(long offset, int count) {
@@ -327,9 +401,32 @@ public final class Operation {
         return OperationKind.isSeparated(kind);
     }
 
-    /** Returns the offset of the value, or of its pointer, in {@link #bytes}. */
+    /** Returns read-only memory that contains the value or its pointer. */
+    public MemorySegment valueMemory() {
+        if (source == null) {
+            return bytes();
+        }
+        if (value == null) {
+            value = source.value(entry, storedBytes());
+        }
+        return value;
+    }
+
+    /** Returns the offset of the value, or of its pointer, in {@link #valueMemory}. */
     public long valueOffset() {
-        return keyOffset + keyBytes;
+        return source == null ? keyOffset + keyBytes : 0;
+    }
+
+    /** Returns the length of the value, or of its pointer. */
+    public int storedBytes() {
+        return storedBytes(kind, valueBytes);
+    }
+
+    /** Returns the {@linkplain Segments#word word} of the key that starts at an index. */
+    long keyWord(int at) {
+        return array != null
+                ? Bytes.word(array, (int) keyOffset + at, keyBytes - at)
+                : Segments.word(bytes(), keyOffset + at, keyBytes - at);
     }
 
     /** Returns the length of the value, whether inline or separated; 0 if there is none. */
@@ -342,9 +439,10 @@ public final class Operation {
         return expiryMillis;
     }
 
-    /** Returns the offset just past the operation in {@link #bytes}. */
+    /** Returns the offset just past an operation that is not from a table, in {@link #bytes}. */
     public long end() {
-        return keyOffset + keyBytes + storedBytes(kind, valueBytes);
+        assert source == null;
+        return keyOffset + keyBytes + storedBytes();
     }
 
     /** Returns the size that this operation has with its value inline. */
@@ -365,7 +463,7 @@ public final class Operation {
     /** Writes the header, with the given kind, and the key. Returns the index after them. */
     public int writeHeaderAndKey(byte[] target, int index, byte kind) {
         int at = writeHeader(target, index, kind, bucket, keyBytes, valueBytes, expiryMillis);
-        Bytes.copy(bytes(), keyOffset, target, at, keyBytes);
+        copyKey(target, at);
         return at + keyBytes;
     }
 

@@ -32,7 +32,7 @@ public final class OperationKind {
     }
 
     /** Returns whether a byte is a valid kind for a table entry. */
-    static boolean isTabled(byte kind) {
+    public static boolean isTabled(byte kind) {
         return kind >= PUT && kind <= PUT_SEPARATED_EXPIRING && kind != DELETE_RANGE;
     }
 

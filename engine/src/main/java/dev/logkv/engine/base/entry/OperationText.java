@@ -12,8 +12,9 @@ public final class OperationText {
 
     /** Returns a human-readable description of an operation. */
     public static String of(Operation operation) {
-        MemorySegment bytes = operation.bytes();
-        String key = PrintableBytes.of(bytes, operation.keyOffset(), operation.keyBytes());
+        MemorySegment bytes = operation.valueMemory();
+        String key =
+                PrintableBytes.of(operation.bytes(), operation.keyOffset(), operation.keyBytes());
         String value =
                 operation.isSeparated()
                         ? pointer(bytes, operation.valueOffset())

@@ -50,7 +50,7 @@ public record SampledEntry(
 
     /** Returns the approximate size of an operation in the file that contains it. */
     public static long sizeOf(Operation operation) {
-        return operation.end() - operation.keyOffset() + OVERHEAD_BYTES;
+        return (long) operation.keyBytes() + operation.storedBytes() + OVERHEAD_BYTES;
     }
 
     /** Returns this entry with its weight multiplied. */

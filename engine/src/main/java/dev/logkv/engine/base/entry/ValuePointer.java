@@ -30,6 +30,10 @@ public final class ValuePointer {
         return bytes.get(Layouts.U64, at);
     }
 
+    public static long segment(byte[] bytes, int at) {
+        return (long) Layouts.U64_IN_ARRAY.get(bytes, at);
+    }
+
     public static long offset(MemorySegment bytes, long at) {
         return Integer.toUnsignedLong(bytes.get(Layouts.U32, at + OFFSET));
     }

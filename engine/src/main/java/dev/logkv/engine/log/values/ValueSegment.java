@@ -237,7 +237,7 @@ public final class ValueSegment {
         boolean isFirstRead = isFirstRead(offset);
         load(offset, operation.valueBytes(), alone, isFirstRead);
         byte[] copy = Bytes.copy(bytes, offset, operation.valueBytes());
-        int expected = ValuePointer.checksum(operation.bytes(), operation.valueOffset());
+        int expected = ValuePointer.checksum(operation.valueMemory(), operation.valueOffset());
         int actual = StoredChecksum.of(copy);
         if (actual != expected) {
             MappedReads.settle(); // otherwise a read error would look like corruption
@@ -258,7 +258,7 @@ public final class ValueSegment {
             return null;
         }
         long offset = offsetWithinFile(operation);
-        int checksum = ValuePointer.checksum(operation.bytes(), operation.valueOffset());
+        int checksum = ValuePointer.checksum(operation.valueMemory(), operation.valueOffset());
         MappedReads.settle();
         byte[] value = file.read(offset, operation.valueBytes(), checksum);
         if (value == null) {
@@ -270,7 +270,7 @@ public final class ValueSegment {
     }
 
     private long offsetWithinFile(Operation operation) {
-        long offset = ValuePointer.offset(operation.bytes(), operation.valueOffset());
+        long offset = ValuePointer.offset(operation.valueMemory(), operation.valueOffset());
         int length = operation.valueBytes();
         if (offset < SegmentHeader.BYTES || length > bytes.byteSize() - offset) {
             throw new LogKVException.Corruption(
@@ -295,7 +295,7 @@ public final class ValueSegment {
                 bytes,
                 offset,
                 length,
-                ValuePointer.checksum(operation.bytes(), pointer),
+                ValuePointer.checksum(operation.valueMemory(), pointer),
                 name,
                 "value");
         MappedReads.settle(); // the pointer was read from a mapping, too

@@ -108,7 +108,7 @@ public final class ValueSegments {
      * @throws LogKVException.Corruption if the version has no such segment
      */
     public ValueSegment of(Operation operation) {
-        return of(ValuePointer.segment(operation.bytes(), operation.valueOffset()));
+        return of(ValuePointer.segment(operation.valueMemory(), operation.valueOffset()));
     }
 
     private ValueSegment of(long id) {
@@ -143,7 +143,7 @@ public final class ValueSegments {
             }
         }
         return MappedReads.touched(
-                operation.bytes(), operation.valueOffset(), operation.valueBytes());
+                operation.valueMemory(), operation.valueOffset(), operation.valueBytes());
     }
 
     /**

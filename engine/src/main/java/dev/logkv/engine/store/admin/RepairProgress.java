@@ -5,7 +5,7 @@ import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
 import java.util.List;
 
@@ -47,7 +47,7 @@ final class RepairProgress {
     }
 
     void written(Operation operation) {
-        done = Math.min(total, done + operation.end() - operation.keyOffset());
+        done = Math.min(total, done + operation.keyBytes() + operation.storedBytes());
         listener.progress(done, total);
     }
 }

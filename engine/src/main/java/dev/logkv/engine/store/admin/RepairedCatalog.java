@@ -5,7 +5,7 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.CatalogLayout;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
-import dev.logkv.engine.table.TableWriter;
+import dev.logkv.engine.table.write.TableWriter;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -37,7 +37,7 @@ final class RepairedCatalog {
         BucketKey key = BucketKey.of(operation);
         byte[] value =
                 operation
-                        .bytes()
+                        .valueMemory()
                         .asSlice(operation.valueOffset(), operation.valueBytes())
                         .toArray(ValueLayout.JAVA_BYTE);
         CatalogLayout.decode(key.key(), value)

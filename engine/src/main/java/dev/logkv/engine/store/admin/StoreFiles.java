@@ -5,7 +5,7 @@ import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LoadedFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.engine.tree.version.TokenFile;
 import java.io.IOException;

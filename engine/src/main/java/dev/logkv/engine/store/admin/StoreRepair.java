@@ -22,12 +22,12 @@ import dev.logkv.engine.log.retention.Holds;
 import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.log.retention.SegmentFactory;
 import dev.logkv.engine.memtable.Memtable;
-import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.table.StoredCompression;
-import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSalvage;
-import dev.logkv.engine.table.TableSettings;
-import dev.logkv.engine.table.TableWriter;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.engine.tree.compaction.Fate;
 import dev.logkv.engine.tree.compaction.Retention;
 import dev.logkv.engine.tree.compaction.TableOutputs;
@@ -125,7 +125,7 @@ final class StoreRepair {
                                                 .formatted(file, offset, reason)));
         this.files = files;
         this.target = target;
-        this.settings = new TableSettings(storeId, hashSeed, TableSettings.BLOCK_BYTES, null);
+        this.settings = new TableSettings(storeId, hashSeed, TableSettings.BATCH_BYTES, null);
         this.progress = new RepairProgress(listener);
     }
 
@@ -145,7 +145,7 @@ final class StoreRepair {
                     new TableSettings(
                             StoreIds.repaired(inventory.storeId(), settings.storeId()),
                             settings.hashSeed(),
-                            settings.blockBytes(),
+                            settings.batchBytes(),
                             Compressors.of(StoredCompression.of(compressions)));
             LogAnchor anchor = anchor(inventory);
             try (StoredLog log =

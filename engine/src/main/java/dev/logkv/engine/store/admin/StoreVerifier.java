@@ -10,7 +10,7 @@ import dev.logkv.engine.base.fs.SalvageDirectory;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.recovery.StoredLog;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.StoredManifest;

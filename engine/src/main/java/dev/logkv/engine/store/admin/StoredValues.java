@@ -61,13 +61,13 @@ final class StoredValues implements AutoCloseable {
      * @throws LogKVException.Corruption if it cannot be read
      */
     void check(Operation operation) {
-        long id = ValuePointer.segment(operation.bytes(), operation.valueOffset());
+        long id = ValuePointer.segment(operation.valueMemory(), operation.valueOffset());
         try {
             segment(id).offsetOf(operation, false);
         } catch (InternalError e) {
             throw new LogKVException.Corruption(
                     SegmentFiles.name(id),
-                    ValuePointer.offset(operation.bytes(), operation.valueOffset()),
+                    ValuePointer.offset(operation.valueMemory(), operation.valueOffset()),
                     "it cannot be read: " + e.getMessage());
         }
     }

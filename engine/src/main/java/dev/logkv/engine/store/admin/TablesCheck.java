@@ -9,7 +9,7 @@ import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.StoredManifest;

@@ -16,7 +16,7 @@ import dev.logkv.engine.store.background.CompactionRequests.Request;
 import dev.logkv.engine.store.read.DeadSteps;
 import dev.logkv.engine.store.read.View;
 import dev.logkv.engine.store.write.ActiveSegment;
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.table.write.TableSettings;
 import dev.logkv.engine.tree.compaction.Compactor;
 import dev.logkv.engine.tree.compaction.ManualCompaction;
 import dev.logkv.engine.tree.compaction.Outcome;

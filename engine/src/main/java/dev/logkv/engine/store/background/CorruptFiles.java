@@ -9,7 +9,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.store.read.View;
 import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.compaction.CorruptSegment;
 import dev.logkv.engine.tree.compaction.Quarantine;
 import dev.logkv.engine.tree.version.Run;

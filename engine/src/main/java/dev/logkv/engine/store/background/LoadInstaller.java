@@ -6,7 +6,7 @@ import dev.logkv.engine.log.retention.FinishedSegments;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.store.write.ActiveSegment;
 import dev.logkv.engine.store.write.Faults;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.tree.compaction.TreeTools;
 import dev.logkv.engine.tree.version.Edit;

@@ -2,7 +2,7 @@ package dev.logkv.engine.store.background;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.store.background.CompactionRequests.Request;
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.table.write.TableSettings;
 import dev.logkv.engine.tree.compaction.ManualCompaction;
 import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.tree.compaction.Plan;

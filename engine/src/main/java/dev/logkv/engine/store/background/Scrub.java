@@ -105,7 +105,7 @@ final class Scrub {
             Table table = view.table(remainder.number());
             return table == null
                     ? 0
-                    : sweep(table.name(), table.sweep(), remainder, bytes, table::checkSumsAgain);
+                    : sweep(table.name(), table.sweep(), remainder, bytes, table::checkSums);
         }
         ValueSegment segment = view.valueSegment(remainder.number());
         return segment == null

@@ -22,7 +22,7 @@ import dev.logkv.engine.table.CorruptTable;
 import dev.logkv.engine.table.StoredCompression;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.compaction.OpenFiles;
 import dev.logkv.engine.tree.compaction.Outcome;
 import dev.logkv.engine.tree.version.Manifest;
@@ -158,7 +158,7 @@ public final class TableSet implements OpenFiles {
                 readUpTo(end, table);
             } catch (LogKVException.Corruption cause) {
                 // Retry after examine(), which can correct a flipped bit in the parts of the table
-                // file that lie outside the blocks.
+                // file that lie outside the pieces.
                 CorruptTable.examine(table);
                 readUpTo(end, table);
                 corruptFiles.suspect(cause);
@@ -172,7 +172,7 @@ public final class TableSet implements OpenFiles {
         table.rangeDeletions();
         TableCursor cursor = table.cursor(null, end, false);
         while (cursor.next()) {
-            // each block is verified on first access
+            var _ = cursor.operation().valueMemory(); // a value is verified when it is read
         }
     }
 

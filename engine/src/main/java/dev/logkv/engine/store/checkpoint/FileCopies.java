@@ -4,7 +4,7 @@ import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.TableMeta;

@@ -13,7 +13,7 @@ import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.log.retention.LoadedFiles;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.time.Instant;
@@ -163,7 +163,7 @@ final class LoadReader implements AutoCloseable {
         if (!operation.isSeparated()) {
             return ChangeDecoder.value(operation);
         }
-        long id = ValuePointer.segment(operation.bytes(), operation.valueOffset());
+        long id = ValuePointer.segment(operation.valueMemory(), operation.valueOffset());
         ValueSegment segment = values.get(id);
         if (segment == null) {
             segment = ValueSegment.open(directory, id, null, false);

@@ -10,7 +10,7 @@ import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.memtable.MemoryAllocator;
 import dev.logkv.engine.memtable.Memtable;
 import dev.logkv.engine.memtable.MemtableMemory;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.compaction.Retention;
 import dev.logkv.engine.tree.compaction.TableOutputs;
 import dev.logkv.engine.tree.compaction.TreeTools;

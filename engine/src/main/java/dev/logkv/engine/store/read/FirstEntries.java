@@ -1,12 +1,10 @@
 package dev.logkv.engine.store.read;
 
-import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.KeyRange;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.base.entry.SkippingCursor;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +70,7 @@ final class FirstEntries {
         List<Operation> entries = new ArrayList<>(count);
         boolean hasMore = true;
         while (entries.size() < count && (hasMore = scan.next()) && isShort(scan.current())) {
-            entries.add(copyOf(scan.current()));
+            entries.add(scan.current().copy());
         }
         boolean isComplete = !hasMore && !scan.hasGivenUp();
         if (entries.isEmpty() && !isComplete) {
@@ -154,18 +152,12 @@ final class FirstEntries {
         Operation[] changed = new Operation[at + 1 + live.length - after];
         System.arraycopy(live, 0, changed, 0, at);
         System.arraycopy(live, after, changed, at + 1, live.length - after);
-        changed[at] = copyOf(written);
+        changed[at] = written.copy();
         return changed;
     }
 
     private static boolean isShort(Operation entry) {
-        return entry.end() - entry.keyOffset() <= ENTRY_BYTES_MAX;
-    }
-
-    private static Operation copyOf(Operation entry) {
-        long start = entry.keyOffset() - entry.headerBytes(entry.kind());
-        byte[] copy = Bytes.copy(entry.bytes(), start, (int) (entry.end() - start));
-        return new Operation().at(MemorySegment.ofArray(copy).asReadOnly(), 0);
+        return entry.keyBytes() + entry.storedBytes() <= ENTRY_BYTES_MAX;
     }
 
     private static Operation[] without(Operation[] live, int index) {

@@ -117,7 +117,7 @@ final class KeySearch {
                             : RangeDeletions.NOT_COVERED;
             PointLookup lookup = table.lookup();
             long written =
-                    isLast && lookup.isMemoryScarce()
+                    isLast
                             ? lookup.findLast(hash, bucket, key, sequence, operation)
                             : lookup.find(hash, place, bucket, key, sequence, operation);
             if (covering != RangeDeletions.NOT_COVERED && written < covering) {

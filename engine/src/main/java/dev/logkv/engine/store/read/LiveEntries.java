@@ -8,10 +8,6 @@ import dev.logkv.engine.base.entry.MergingCursor;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.base.entry.SkippingCursor;
-import dev.logkv.engine.table.DeferredValue;
-import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableCursor;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,21 +64,6 @@ final class LiveEntries {
     private final boolean needsSequences;
 
     private final Operation current = new Operation();
-
-    /** The stored form of the current entry, once its deferred value has been read. */
-    private @Nullable Operation stored;
-
-    /**
-     * The table of the last deferred value. It is cached, because the view finds a table by a
-     * linear search.
-     */
-    private @Nullable Table lastTable;
-
-    /**
-     * The deferred values that may still go through the block cache. Only the first few after a
-     * seek do, so that a long scan displaces no hot blocks.
-     */
-    private int cachedValuesLeft = TableCursor.CACHED_BLOCKS;
 
     private boolean isStarted;
 
@@ -202,25 +183,6 @@ final class LiveEntries {
         return current;
     }
 
-    /** Returns the current entry with its value or value pointer, never a {@link DeferredValue}. */
-    Operation currentWithValue() {
-        if (!DeferredValue.isIn(current)) {
-            return current;
-        }
-        Operation known = stored;
-        if (known == null) {
-            Table table = lastTable;
-            if (table == null || table.number() != DeferredValue.tableOf(current)) {
-                table = Objects.requireNonNull(view.table(DeferredValue.tableOf(current)));
-                lastTable = table;
-            }
-            known = DeferredValue.read(table, current, cachedValuesLeft > 0);
-            cachedValuesLeft = Math.max(0, cachedValuesLeft - 1);
-            stored = known;
-        }
-        return known;
-    }
-
     /** Makes {@link #next} return false once the scan has stepped over this many dead keys. */
     void giveUpAfter(long deadKeys) {
         deadKeysLeft = deadKeys;
@@ -231,7 +193,6 @@ final class LiveEntries {
     }
 
     boolean next() {
-        stored = null;
         return stepToLiveKey() || findLiveKey();
     }
 
@@ -250,7 +211,6 @@ final class LiveEntries {
         isAtEntry = false;
         isKeyPassed = true;
         hasEntry = hasEntry && merge.seek(bound);
-        cachedValuesLeft = TableCursor.CACHED_BLOCKS;
         gaps.jumpedTo(bound);
         if (hidden != null) {
             hidden.jumpedTo(bound);

@@ -7,6 +7,7 @@ import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.KeyRange;
 import dev.logkv.engine.base.entry.Operation;
+import dev.logkv.engine.base.entry.Presence;
 import dev.logkv.engine.base.entry.SkippingCursor;
 import dev.logkv.engine.base.measure.Measures;
 import dev.logkv.engine.base.measure.Meter;
@@ -167,9 +168,9 @@ public final class ReadPath {
 
     private byte @Nullable [] copy(int bucket, byte[] key, long sequence) {
         health.checkReadable();
+        Operation operation = Operation.borrowing(); // first, because it may run out of memory
         int read = reads.begin();
         View view = view();
-        Operation operation = Operation.borrowing();
         try {
             Operation found = find(view, bucket, key, sequence, operation);
             byte[] value = found != null && isLive(found) ? copyOfValue(found, view) : null;
@@ -186,9 +187,9 @@ public final class ReadPath {
     /** Returns the entry that a key had at a sequence number, or null. */
     public @Nullable Entry entry(int bucket, byte[] key, long sequence) {
         health.checkReadable();
+        Operation operation = Operation.borrowing(); // first, because it may run out of memory
         int read = reads.begin();
         View view = view();
-        Operation operation = Operation.borrowing();
         try {
             Operation found = find(view, bucket, key, sequence, operation);
             Entry entry = null;
@@ -357,7 +358,10 @@ public final class ReadPath {
             Operation found = find(view, bucket, key, sequence, new Operation());
             MemorySegment value = null;
             if (found != null && found.isLiveAt(nowMillis) && (!checksClock || isLive(found))) {
-                value = view.values.value(found, true);
+                value =
+                        reader instanceof Presence
+                                ? MemorySegment.NULL
+                                : view.values.value(found, true);
                 if (reads != null) {
                     reads.expiresAt(found.expiryMillis());
                 }

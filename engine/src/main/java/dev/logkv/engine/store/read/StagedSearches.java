@@ -8,6 +8,7 @@ import dev.logkv.engine.base.entry.Keys;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.table.PointLookup;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.piece.Locator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,8 @@ final class StagedSearches {
     private final long[] places;
     private final Touches touches;
 
-    /** The object that the next successful search fills in and keeps as its result. */
-    private Operation operation = new Operation();
+    /** Receives each search's result, of which a copy is kept. */
+    private final Operation operation = Operation.borrowing();
 
     StagedSearches(View view, long hashSeed, int bucket, List<byte[]> keys, long sequence) {
         this.view = view;
@@ -66,8 +67,12 @@ final class StagedSearches {
                 searchMemtable(i);
             }
         }
-        for (int i = 0; i < view.runs.length && count > 0; i++) {
-            search(view.runs[i]);
+        try {
+            for (int i = 0; i < view.runs.length && count > 0; i++) {
+                search(view.runs[i]);
+            }
+        } finally {
+            operation.release();
         }
         return results;
     }
@@ -113,8 +118,7 @@ final class StagedSearches {
      */
     private int note(int search, int result, int kept) {
         if (result == KeySearch.FOUND) {
-            results[indexes[search]] = operation;
-            operation = new Operation();
+            results[indexes[search]] = operation.detached();
         }
         if (result != KeySearch.OPEN) {
             return kept;
@@ -135,12 +139,12 @@ final class StagedSearches {
         touches.read();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
-            places[i] = table == null ? PointLookup.NOWHERE : table.lookup().firstPlace(hashes[i]);
+            places[i] = table == null ? Locator.NOWHERE : table.lookup().firstPlace(hashes[i]);
         }
         touches.clear();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
-            if (table != null && places[i] != PointLookup.NOWHERE) {
+            if (table != null && places[i] != Locator.NOWHERE) {
                 table.lookup().prefetchEntry(places[i], touches);
             }
         }

@@ -193,7 +193,7 @@ public final class StoreCursor implements SeekableCursor {
     public byte[] value() {
         int stamp = guard.beginRead();
         try {
-            byte[] value = values.copyOfValue(entryWithValue(), false);
+            byte[] value = values.copyOfValue(entry(), false);
             MappedReads.settle();
             values.checkNotRecycled();
             return value;
@@ -231,7 +231,7 @@ public final class StoreCursor implements SeekableCursor {
     public MemorySegment valueSegment() {
         int stamp = guard.beginRead();
         try {
-            Operation entry = entryWithValue();
+            Operation entry = entry();
             MemorySegment value = lend(values.value(entry, false));
             lentValue = entry;
             return value;
@@ -289,11 +289,6 @@ public final class StoreCursor implements SeekableCursor {
             throw notAtEntry();
         }
         return entries().current();
-    }
-
-    private Operation entryWithValue() {
-        entry();
-        return entries().currentWithValue();
     }
 
     /** Ends a read, and throws if another thread moved or closed this cursor during it. */

@@ -8,7 +8,7 @@ import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
 import java.util.ArrayList;
@@ -199,7 +199,7 @@ public final class TableRun {
         if (from.compareTo(properties.first()) <= 0 && to.compareTo(properties.last()) > 0) {
             return 1 - 2.0 * properties.tombstones() / properties.entries();
         }
-        TableCursor cursor = table.scan(from, to, false);
+        TableCursor cursor = table.cursor(from, to, false);
         int seen = 0;
         int live = 0;
         while (seen < SAMPLES && cursor.next()) {

@@ -168,7 +168,7 @@ final class TableRunCursor implements SkippingCursor {
                     (current == null ? table.span() : table.spanAt(current))
                             .clippedTo(BucketKey.later(run.first(opened), from), to);
             if (!isHidden.test(lost)) {
-                if (current != null && current.isWithinBlock()) {
+                if (current != null && current.isWithinPiece()) {
                     throw cause; // the scan has reached the block, and a barrier would be behind it
                 }
                 barrier = new Barrier(tombstone(reversed ? lastKey(table) : lost.from()), cause);
@@ -192,7 +192,7 @@ final class TableRunCursor implements SkippingCursor {
      */
     private BucketKey lastKey(Table table) {
         BucketKey last = table.properties().last();
-        return current == null ? last : current.lastPlaceOfBlock(last);
+        return current == null ? last : current.lastPlaceOfPiece(last);
     }
 
     private static Operation tombstone(BucketKey place) {
@@ -213,7 +213,7 @@ final class TableRunCursor implements SkippingCursor {
             Table table = run.table(opened);
             if (table.properties().last().compareTo(from) >= 0) {
                 BucketKey first = BucketKey.later(run.first(opened), from);
-                current = table.scan(first, to, reversed);
+                current = table.cursor(first, to, reversed);
             }
         }
         return current;
@@ -233,7 +233,7 @@ final class TableRunCursor implements SkippingCursor {
 
     @Override
     public @Nullable Stretch stretch() {
-        return current;
+        return current == null ? null : current.stretch();
     }
 
     private Barrier barrier() {

@@ -9,9 +9,8 @@ import static dev.logkv.engine.table.lz4.Lz4Format.copy16;
 import static dev.logkv.engine.table.lz4.Lz4Format.word;
 
 /**
- * Encodes ranges of one array as independent LZ4 blocks. At each position, it takes the longer of
- * two matches, which it finds by hashing: one in the range, and one in the dictionary. Not
- * thread-safe.
+ * Encodes LZ4 blocks. At each position, it takes the longer of two matches, which it finds by
+ * hashing: one in the earlier bytes of the source, and one in the dictionary. Not thread-safe.
  */
 public final class Lz4Encoder {
     private static final int NEAR_BITS_MAX = 12;
@@ -21,7 +20,7 @@ public final class Lz4Encoder {
      * How many bytes are hashed if there is a dictionary. Shorter matches then save little space,
      * and each match costs the decoder about the same time.
      */
-    private static final int HASHED_BYTES = 7;
+    private static final int HASHED_BYTES = 6;
 
     private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -32,13 +31,13 @@ public final class Lz4Encoder {
     private static final int SEQUENCE_OVERHEAD = 5;
 
     /** Where the sequences of a dictionary are. Immutable, so encoders can share it. */
-    public static final class Index {
+    static final class Index {
         private final Lz4 lz4;
         private final int shift;
         private final int ignoredBits;
         private final char[] positions;
 
-        public Index(Lz4 lz4) {
+        Index(Lz4 lz4) {
             this.lz4 = lz4;
             ignoredBits =
                     (Long.BYTES - (lz4.dictionaryBytes == 0 ? MATCH_MIN : HASHED_BYTES))
@@ -57,16 +56,15 @@ public final class Lz4Encoder {
     }
 
     private final Index far;
-    private final byte[] source;
     private final int shift;
 
     /** The low bits of the last position with each hash. */
     private final char[] near;
 
-    public Lz4Encoder(Index dictionary, byte[] source) {
-        this.far = dictionary;
-        this.source = source;
-        int bits = bitsFor(source.length / 2, NEAR_BITS_MAX);
+    /** Creates an encoder for sources of about some length. */
+    public Lz4Encoder(Lz4 dictionary, int sourceBytes) {
+        this.far = dictionary.index();
+        int bits = bitsFor(sourceBytes / 2, NEAR_BITS_MAX);
         shift = Long.SIZE - bits;
         near = new char[1 << bits];
     }
@@ -76,15 +74,16 @@ public final class Lz4Encoder {
     }
 
     /**
-     * Encodes a range of the source. It may overwrite any part of the target from {@code start} on.
+     * Encodes a range of an array, whose earlier bytes are the {@linkplain Lz4Decoder#decode
+     * history}. It may overwrite any part of the target from {@code start} on.
      *
      * @return the end of the output, or -1 if it would exceed {@code limit}
      */
-    public int encode(int from, int to, byte[] target, int start, int limit) {
-        byte[] source = this.source;
+    public int encode(byte[] source, int from, int to, byte[] target, int start, int limit) {
         byte[] dictionary = far.lz4.dictionary;
         int dictionaryBytes = far.lz4.dictionaryBytes;
-        int last = to - Long.BYTES;
+        int last =
+                Math.min(to - Long.BYTES + far.ignoredBits / Byte.SIZE, source.length - Long.BYTES);
         int out = start;
         int anchor = from;
         int at = from;
@@ -93,30 +92,31 @@ public final class Lz4Encoder {
             long hash = far.hash(word);
             int slot = (int) (hash >>> shift);
             int distance = (at - near[slot]) & DISTANCE_MAX;
-            near[slot] = (char) at;
             int length =
                     distance > 0
-                                    && distance <= at - from
+                                    && distance <= at
                                     && (int) word(source, at - distance) == (int) word
-                            ? common(source, at - distance, at, to - at)
+                            ? common(source, at - distance, source, at, to - at)
                             : 0;
+            if (length == 0 || at - distance >= from) { // later ranges may need the same history
+                near[slot] = (char) at;
+            }
             int position = far.positions[(int) (hash >>> far.shift)];
             byte[] origin = source;
-            int floor = from;
             int found = at - distance;
             if ((int) word(dictionary, position) == (int) word) {
                 int other =
                         common(
                                 dictionary,
                                 position,
+                                source,
                                 at,
                                 Math.min(to - at, dictionaryBytes - position));
-                int reach = at - from + dictionaryBytes - position;
+                int reach = at + dictionaryBytes - position;
                 if (other > length && reach <= DISTANCE_MAX) {
                     length = other;
                     distance = reach;
                     origin = dictionary;
-                    floor = 0;
                     found = position;
                 }
             }
@@ -125,28 +125,33 @@ public final class Lz4Encoder {
                 continue;
             }
             int end = at + length;
-            while (at > anchor && found > floor && source[at - 1] == origin[found - 1]) {
+            while (at > anchor && found > 0 && source[at - 1] == origin[found - 1]) {
                 at--;
                 found--;
             }
             if (!fits(at - anchor, end - at, limit - out)) {
                 return -1;
             }
-            out = writeLiterals(anchor, at, end - at - MATCH_MIN, target, out);
+            out = writeLiterals(source, anchor, at, end - at - MATCH_MIN, target, out);
             target[out] = (byte) distance;
             target[out + 1] = (byte) (distance >>> Byte.SIZE);
             out = writeLength(end - at - MATCH_MIN, target, out + Short.BYTES);
-            if (end <= last) {
+            if (end <= last && from == 0) {
                 near[(int) (far.hash(word(source, end - 2)) >>> shift)] = (char) (end - 2);
             }
             anchor = end;
             at = end;
         }
-        return fits(to - anchor, 0, limit - out) ? writeLiterals(anchor, to, 0, target, out) : -1;
+        if (anchor == to) {
+            return out;
+        }
+        return fits(to - anchor, 0, limit - out)
+                ? writeLiterals(source, anchor, to, 0, target, out)
+                : -1;
     }
 
     /** Returns how many bytes, up to a maximum, are equal in an array and in the source. */
-    private int common(byte[] origin, int found, int at, int max) {
+    private static int common(byte[] origin, int found, byte[] source, int at, int max) {
         int count = 0;
         for (; count <= max - Long.BYTES; count += Long.BYTES) {
             long difference = word(origin, found + count) ^ word(source, at + count);
@@ -164,7 +169,8 @@ public final class Lz4Encoder {
         return literals + (literals + match) / LENGTH_BYTE_MAX + SEQUENCE_OVERHEAD <= room;
     }
 
-    private int writeLiterals(int from, int to, int matchField, byte[] target, int start) {
+    private static int writeLiterals(
+            byte[] source, int from, int to, int matchField, byte[] target, int start) {
         int count = to - from;
         target[start] =
                 (byte) (Math.min(count, FIELD_MAX) << FIELD_BITS | Math.min(matchField, FIELD_MAX));

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
  * The constants of the LZ4 block format, and unaligned access to arrays.
  *
  * <pre>
- * block    := sequence*, token, [length], literals
+ * block    := sequence*, [token, [length], literals]
  * sequence := token, [length], literals, distance u16, [length]
  * token    := literal count in the high four bits, match length minus 4 in the low four
  * length   := bytes to add to a field of 15; each 255 is followed by another

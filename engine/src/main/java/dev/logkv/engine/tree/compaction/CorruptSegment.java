@@ -87,11 +87,11 @@ public final class CorruptSegment {
      */
     static long segmentOf(Operation operation) {
         return operation.isSeparated()
-                ? ValuePointer.segment(operation.bytes(), operation.valueOffset())
+                ? ValuePointer.segment(operation.valueMemory(), operation.valueOffset())
                 : ValueOutput.NO_SEGMENT;
     }
 
     private static long offsetOf(Operation operation) {
-        return ValuePointer.offset(operation.bytes(), operation.valueOffset());
+        return ValuePointer.offset(operation.valueMemory(), operation.valueOffset());
     }
 }

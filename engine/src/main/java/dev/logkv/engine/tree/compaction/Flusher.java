@@ -5,7 +5,7 @@ import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.table.CompressionTrial;
+import dev.logkv.engine.table.write.CompressionTrial;
 import dev.logkv.engine.tree.version.Edit;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;

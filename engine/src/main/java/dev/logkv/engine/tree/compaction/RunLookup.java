@@ -65,7 +65,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
                 true,
                 table -> {
                     table.rangeDeletions(); // throws if the range tombstones are corrupt
-                    return table.scan(range.from(), range.to(), false).next();
+                    return table.cursor(range.from(), range.to(), false).next();
                 });
     }
 

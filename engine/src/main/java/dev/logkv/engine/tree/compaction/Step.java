@@ -82,7 +82,7 @@ final class Step {
                     && isTableFull()) {
                 outputs.divide(BucketKey.of(operation));
             }
-            bytesRead += operation.end() - operation.keyOffset() + OPERATION_BYTES;
+            bytesRead += (long) operation.keyBytes() + operation.storedBytes() + OPERATION_BYTES;
             outputs.add(operation, cursor.sequence());
         }
         outputsEnd = cursor.stoppedBefore();

@@ -83,7 +83,9 @@ final class TableInput implements EntryCursor {
 
     private void countReference(Operation taken) {
         if (taken.isSeparated()) {
-            cut.add(ValuePointer.segment(taken.bytes(), taken.valueOffset()), taken.inlineBytes());
+            cut.add(
+                    ValuePointer.segment(taken.valueMemory(), taken.valueOffset()),
+                    taken.inlineBytes());
         }
     }
 

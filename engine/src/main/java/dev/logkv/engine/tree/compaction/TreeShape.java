@@ -1,6 +1,6 @@
 package dev.logkv.engine.tree.compaction;
 
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.table.write.TableSettings;
 
 /**
  * The size parameters of the LSM tree: table size, runs per level, number of levels and block size.
@@ -9,12 +9,12 @@ import dev.logkv.engine.table.TableSettings;
  * @param runsPerLevel the number of runs at which an upper level is full under write load
  * @param upperLevels the number of levels above the bottom level, 1 to 5; the two levels after
  *     those are reserved for the {@link Quarantine}
- * @param blockBytes size of a data block, in bytes
+ * @param batchBytes see {@link TableSettings#batchBytes}
  * @param workFactor how many times more keys and uncompressed data a table or a step may have than
  *     {@code tableBytes} suggests; above 1 only on a small disk
  */
 public record TreeShape(
-        long tableBytes, int runsPerLevel, int upperLevels, int blockBytes, int workFactor) {
+        long tableBytes, int runsPerLevel, int upperLevels, int batchBytes, int workFactor) {
 
     /**
      * The default number of runs at which a level is full. More runs per level raise read
@@ -58,13 +58,13 @@ public record TreeShape(
     /** A table or segment is small if it has less than the full size divided by this. */
     public static final int SMALL_PART = 8;
 
-    public TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int blockBytes) {
-        this(tableBytes, runsPerLevel, upperLevels, blockBytes, 1);
+    public TreeShape(long tableBytes, int runsPerLevel, int upperLevels, int batchBytes) {
+        this(tableBytes, runsPerLevel, upperLevels, batchBytes, 1);
     }
 
     /** Returns the default shape with the given table size. */
     public static TreeShape of(long tableBytes) {
-        return new TreeShape(tableBytes, RUNS_PER_LEVEL, UPPER_LEVELS, TableSettings.BLOCK_BYTES);
+        return new TreeShape(tableBytes, RUNS_PER_LEVEL, UPPER_LEVELS, TableSettings.BATCH_BYTES);
     }
 
     /**
@@ -89,7 +89,7 @@ public record TreeShape(
     private TreeShape partOf(long bytes, long leastBytes) {
         long part = Math.min(Math.max(bytes / PART_OF_ROOM, leastBytes), tableBytes);
         int factor = (int) Math.max(1, Math.min(tableBytes, WORK_BYTES_LEAST) / part);
-        return new TreeShape(part, runsPerLevel, upperLevels, blockBytes, workFactor * factor);
+        return new TreeShape(part, runsPerLevel, upperLevels, batchBytes, workFactor * factor);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.logkv.engine.tree.compaction;
 
 import dev.logkv.engine.base.fs.Directory;
-import dev.logkv.engine.table.TableSettings;
+import dev.logkv.engine.table.write.TableSettings;
 import java.util.function.LongSupplier;
 
 /**

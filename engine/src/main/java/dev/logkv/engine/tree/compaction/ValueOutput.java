@@ -8,8 +8,8 @@ import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.log.values.ValueSegmentWriter;
-import dev.logkv.engine.table.CompressionTrial;
-import dev.logkv.engine.table.TableWriter;
+import dev.logkv.engine.table.write.CompressionTrial;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.engine.tree.version.VersionChange;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -68,10 +68,11 @@ public final class ValueOutput implements AutoCloseable {
         if (operation.isSeparated()) {
             addSeparated(table, operation, sequence);
         } else if (!isLarge(operation)
-                || trial.predictsShrinking(operation, operation.bytes(), operation.valueOffset())) {
+                || trial.predictsShrinking(
+                        operation, operation.valueMemory(), operation.valueOffset())) {
             table.add(operation, sequence);
         } else {
-            MemorySegment bytes = operation.bytes();
+            MemorySegment bytes = operation.valueMemory();
             long offset = operation.valueOffset();
             int checksum = StoredChecksum.of(bytes, offset, operation.valueBytes(), chunk);
             if (logSegment == NO_SEGMENT) {
@@ -90,7 +91,7 @@ public final class ValueOutput implements AutoCloseable {
 
     private void addSeparated(TableWriter table, Operation operation, long sequence)
             throws IOException {
-        MemorySegment bytes = operation.bytes();
+        MemorySegment bytes = operation.valueMemory();
         long pointer = operation.valueOffset();
         long id = ValuePointer.segment(bytes, pointer);
         if (!leaving.test(id)) {

@@ -3,7 +3,7 @@ package dev.logkv.engine.tree.version;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

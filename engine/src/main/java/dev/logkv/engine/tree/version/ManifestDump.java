@@ -9,7 +9,7 @@ import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;

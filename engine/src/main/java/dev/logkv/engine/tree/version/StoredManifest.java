@@ -5,7 +5,7 @@ import dev.logkv.engine.base.entry.SegmentId;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;

@@ -5,7 +5,7 @@ import dev.logkv.engine.base.entry.ReferenceTally;
 import dev.logkv.engine.base.entry.SegmentId;
 import dev.logkv.engine.base.entry.ValueReference;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -58,6 +58,7 @@ final class Scan<K, V> implements AutoCloseable {
     private final Cursor cursor;
     private final int writesAtStart;
     private long left;
+    private boolean readsRecords = true;
 
     /**
      * The value hash of each record returned so far, by key, for {@link #isRepeated}. Null unless
@@ -160,6 +161,16 @@ final class Scan<K, V> implements AutoCloseable {
         return count;
     }
 
+    /**
+     * Declares that only keys will be asked for. An index scan then reads a record only for a
+     * filter on values, for an entry with an expiry, or in a transaction, whose writes may outdate
+     * an entry.
+     */
+    Scan<K, V> onlyKeys() {
+        readsRecords = conditions.ofValue != null || transaction != null;
+        return this;
+    }
+
     /** Advances to the next record, and returns false if there is none. */
     boolean next() {
         while (left > 0 && (index == null ? cursor.next() : nextHit(index))) {
@@ -212,7 +223,7 @@ final class Scan<K, V> implements AutoCloseable {
             keys.add(hits.getLast().key);
         }
         current = 0;
-        stored = keys.isEmpty() ? List.of() : records.getAll(keys);
+        stored = keys.isEmpty() || !readsRecords ? List.of() : records.getAll(keys);
         return !keys.isEmpty();
     }
 
@@ -227,6 +238,9 @@ final class Scan<K, V> implements AutoCloseable {
      */
     private boolean follow(IndexDeclaration declared) {
         Hit hit = hits.get(current);
+        if (!readsRecords) {
+            return !hasOwnExpiry(hit);
+        }
         if (stored.get(current) != null) {
             try {
                 value = value();

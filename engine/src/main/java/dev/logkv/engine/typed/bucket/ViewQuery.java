@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -283,27 +284,28 @@ final class ViewQuery<Q, K, V> implements Query<Q, K, V> {
 
     @Override
     public Stream<TypedEntry<K, V>> stream() {
-        return streamOf(Scan::entry);
+        return streamOf(scan -> scan, Scan::entry);
     }
 
     @Override
     public Stream<K> keys() {
-        return streamOf(Scan::key);
+        return streamOf(Scan::onlyKeys, Scan::key);
     }
 
     @Override
     public Stream<V> values() {
-        return streamOf(Scan::value);
+        return streamOf(scan -> scan, Scan::value);
     }
 
     /**
      * Returns a stream of the query's results. It uses {@code flatMap} so that the scan is opened
      * only by the terminal operation, and is closed even if that operation ends early or throws.
      */
-    private <T> Stream<T> streamOf(Function<Scan<K, V>, T> element) {
+    private <T> Stream<T> streamOf(
+            UnaryOperator<Scan<K, V>> mode, Function<Scan<K, V>, T> element) {
         return Stream.of(view)
                 .flatMap(where -> {
-                    Scan<K, V> scan = open(where);
+                    Scan<K, V> scan = mode.apply(open(where));
                     return StreamSupport.stream(elements(scan, element), false)
                             .onClose(scan::close);
                 });

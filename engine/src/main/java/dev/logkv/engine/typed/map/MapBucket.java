@@ -7,6 +7,7 @@ import dev.logkv.Cursor;
 import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Range;
+import dev.logkv.engine.base.entry.Presence;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
@@ -68,7 +69,7 @@ final class MapBucket<K, V> {
     }
 
     boolean contains(byte[] key) {
-        return bucket.reader().<Boolean>read(key, value -> true) != null;
+        return bucket.reader().read(key, Presence.test()) != null;
     }
 
     @Nullable V get(byte[] key) {

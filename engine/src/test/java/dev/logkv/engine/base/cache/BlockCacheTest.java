@@ -2,6 +2,7 @@ package dev.logkv.engine.base.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.engine.base.cache.BlockCache.Use;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
@@ -14,26 +15,29 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BlockCacheTest {
     private static final int CAPACITY = 1 << 20;
-    private static final byte[] NONE = new byte[0];
 
     private final LongAdder hits = new LongAdder();
     private final BlockCache cache = new BlockCache(CAPACITY, hits);
 
     @Test
-    void isHot_oneOfManyLargeValues_isRare_butOneOfFewIsSoon() {
+    void admits_oneOfManyLargeValues_isRare_butOneOfFewIsSoon() {
         var counting = new BlockCache(8 << 20, new LongAdder());
         counting.limit(8 << 20);
+        for (int n = 0; !counting.isFull(); n++) {
+            counting.put(0, n, block(n), Use.COPIED);
+        }
         var keys = new SplittableRandom(1);
         IntToLongFunction hotAmong =
                 count ->
                         keys.ints(4_000, 0, count)
-                                .filter(key -> counting.isHot(count, key, 30_000))
+                                .filter(key -> counting.admits(count, key, 30_000))
                                 .count();
 
         assertThat(hotAmong.applyAsLong(3_000)).isLessThan(5);
@@ -41,21 +45,19 @@ class BlockCacheTest {
     }
 
     @Test
-    void isHotOrFits_missesFarApart_countOnlyUntilTheCacheIsFull() {
+    void admits_missesFarApart_countOnlyUntilTheCacheIsFull() {
         cache.limit(CAPACITY);
         LongPredicate isAdmitted =
                 file -> {
-                    boolean isHot = false;
-                    for (int miss = 0; miss < 4; miss++) {
-                        assertThat(isHot).isFalse();
-                        isHot = cache.isHotOrFits(file, 0, CAPACITY);
-                    }
-                    return isHot;
+                    assertThat(cache.admits(file, 0, 1)).isFalse();
+                    IntStream.range(1, 20)
+                            .forEach(other -> cache.admits(file, other, CAPACITY / 20));
+                    return cache.admits(file, 0, 1);
                 };
         assertThat(isAdmitted.test(1)).isTrue();
 
         for (int n = 0; !cache.isFull(); n++) {
-            cache.put(3, n, block(n), false);
+            cache.put(3, n, block(n), Use.COPIED);
         }
 
         assertThat(isAdmitted.test(2)).isFalse();
@@ -65,13 +67,13 @@ class BlockCacheTest {
     void put_moreThanFits_keepsTheNewestWithinTheLimit() {
         cache.limit(CAPACITY);
         for (int n = 0; n < 2_000; n++) {
-            cache.put(1, n, block(n), false);
-            assertThat(cache.get(1, n, NONE)).isEqualTo(block(n));
+            cache.put(1, n, block(n), Use.COPIED);
+            assertThat(get(cache, 1, n)).isEqualTo(block(n));
             assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
         }
-        assertThat(cache.get(1, 0, NONE)).isNull();
-        assertThat(cache.get(1, 1_900, NONE)).isEqualTo(block(1_900));
-        assertThat(cache.get(2, 1_900, NONE)).isNull();
+        assertThat(get(cache, 1, 0)).isNull();
+        assertThat(get(cache, 1, 1_900)).isEqualTo(block(1_900));
+        assertThat(get(cache, 2, 1_900)).isNull();
     }
 
     @Test
@@ -80,13 +82,13 @@ class BlockCacheTest {
         large.limit(8 * CAPACITY);
         for (int n = 0; n < 40; n++) {
             byte[] entry = block(n, CAPACITY - 26_000 * n);
-            large.put(1, n, entry, false);
-            assertThat(large.get(1, n, NONE)).isEqualTo(entry);
+            large.put(1, n, entry, Use.COPIED);
+            assertThat(get(large, 1, n)).isEqualTo(entry);
         }
-        large.put(2, 0, new byte[CAPACITY + 1], false);
+        large.put(2, 0, new byte[CAPACITY + 1], Use.COPIED);
 
-        assertThat(large.get(2, 0, NONE)).isNull();
-        assertThat(large.get(1, 0, NONE)).isNull();
+        assertThat(get(large, 2, 0)).isNull();
+        assertThat(get(large, 1, 0)).isNull();
     }
 
     @Test
@@ -94,33 +96,33 @@ class BlockCacheTest {
         cache.limit(CAPACITY / 8);
         for (int n = 0; n < 7; n++) {
             byte[] entry = block(n, BlockCache.SMALL_ENTRY_BYTES_MAX);
-            cache.put(1, n, entry, false);
-            assertThat(cache.get(1, n, NONE)).isEqualTo(entry);
+            cache.put(1, n, entry, Use.COPIED);
+            assertThat(get(cache, 1, n)).isEqualTo(entry);
         }
     }
 
     @Test
     void limit_loweredAndRaised_freesAndStoresAgain() {
         cache.limit(CAPACITY);
-        cache.put(1, 1, block(1), false);
+        cache.put(1, 1, block(1), Use.COPIED);
         cache.limit(0);
-        cache.put(1, 2, block(2), false);
+        cache.put(1, 2, block(2), Use.COPIED);
         assertThat(cache.bytes()).isZero();
-        assertThat(cache.get(1, 1, NONE)).isNull();
-        assertThat(cache.get(1, 2, NONE)).isNull();
+        assertThat(get(cache, 1, 1)).isNull();
+        assertThat(get(cache, 1, 2)).isNull();
 
         cache.limit(CAPACITY);
-        cache.put(1, 3, block(3), false);
-        assertThat(cache.get(1, 3, NONE)).isEqualTo(block(3));
+        cache.put(1, 3, block(3), Use.COPIED);
+        assertThat(get(cache, 1, 3)).isEqualTo(block(3));
     }
 
     @Test
     void get_prefetchedEntry_isAHitFromItsSecondUse() {
         cache.limit(CAPACITY);
-        cache.put(1, 1, block(1), true);
-        assertThat(cache.get(1, 1, NONE)).isEqualTo(block(1));
+        cache.put(1, 1, block(1), Use.PREFETCHED);
+        assertThat(get(cache, 1, 1)).isEqualTo(block(1));
         assertThat(hits.sum()).isZero();
-        assertThat(cache.get(1, 1, NONE)).isEqualTo(block(1));
+        assertThat(get(cache, 1, 1)).isEqualTo(block(1));
         assertThat(hits.sum()).isOne();
     }
 
@@ -130,14 +132,14 @@ class BlockCacheTest {
         var held = new ArrayList<MemorySegment>();
         for (int n = 0; n < 2_000; n++) {
             if (n % 100 == 0) {
-                cache.share(2, n, block(n));
-                held.add(Objects.requireNonNull(cache.shared(2, n)));
+                cache.put(2, n, block(n), Use.SHARED);
+                held.add(Objects.requireNonNull(shared(cache, 2, n)));
             }
-            cache.put(1, n, block(n), false);
+            cache.put(1, n, block(n), Use.COPIED);
         }
 
-        assertThat(cache.shared(2, 0)).isNull();
-        assertThat(cache.shared(3, 1_900)).isNull();
+        assertThat(shared(cache, 2, 0)).isNull();
+        assertThat(shared(cache, 3, 1_900)).isNull();
         assertThat(hits.sum()).isEqualTo(held.size());
         for (int i = 0; i < held.size(); i++) {
             assertThat(held.get(i).toArray(ValueLayout.JAVA_BYTE)).isEqualTo(block(100 * i));
@@ -171,22 +173,51 @@ class BlockCacheTest {
         int wrong = 0;
         for (int i = 0; i < gets; i++) {
             int n = random.nextInt(blocks.size());
-            byte[] found = cache.get(1, n, NONE);
+            byte[] found = get(cache, 1, n);
             if (found == null) {
-                cache.put(1, n, blocks.get(n), false);
+                cache.put(1, n, blocks.get(n), Use.COPIED);
             } else if (!Arrays.equals(found, blocks.get(n))) {
                 wrong++;
             }
             if (i % 8 == 0 && blocks.get(n).length <= BlockCache.SMALL_ENTRY_BYTES_MAX) {
-                MemorySegment shared = cache.shared(2, n);
+                MemorySegment shared = shared(cache, 2, n);
                 if (shared == null) {
-                    cache.share(2, n, blocks.get(n));
+                    cache.put(2, n, blocks.get(n), Use.SHARED);
                 } else if (!Arrays.equals(shared.toArray(ValueLayout.JAVA_BYTE), blocks.get(n))) {
                     wrong++;
                 }
             }
         }
         return wrong;
+    }
+
+    private static byte @Nullable [] get(BlockCache cache, long file, long offset) {
+        CacheEntry entry = cache.find(file, offset);
+        return entry == null ? null : entry.toArray();
+    }
+
+    private static @Nullable MemorySegment shared(BlockCache cache, long file, long offset) {
+        CacheEntry entry = cache.find(file, offset);
+        return entry == null
+                ? null
+                : MemorySegment.ofArray(Objects.requireNonNull(entry.sharedArray()))
+                        .asSlice(entry.start(), entry.bytes());
+    }
+
+    @Test
+    void copy_partOfSeveralFragments_givesItsBytes_untilTheEviction() {
+        var large = new BlockCache(8 * CAPACITY, hits);
+        large.limit(8 * CAPACITY);
+        byte[] bytes = block(1, 400_000);
+        large.put(1, 0, bytes, Use.COPIED);
+        CacheEntry entry = Objects.requireNonNull(large.find(1, 0));
+        byte[] part = new byte[200_000];
+
+        assertThat(entry.copy(150_000, part, 0, part.length)).isTrue();
+        assertThat(part).isEqualTo(Arrays.copyOfRange(bytes, 150_000, 350_000));
+        assertThat(entry.copy(250_000, part, 0, part.length)).isFalse();
+        large.limit(0);
+        assertThat(entry.copy(0, part, 0, 1)).isFalse();
     }
 
     private static byte[] block(int n) {

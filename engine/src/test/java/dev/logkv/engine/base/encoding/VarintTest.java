@@ -3,7 +3,6 @@ package dev.logkv.engine.base.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,18 +44,7 @@ class VarintTest {
             int end = Varint.write(bytes, 1, value);
 
             assertThat(Varint.readLong(bytes, 1)).isEqualTo(value);
-            assertThat(Varint.endChecked(bytes, 1, end)).isEqualTo(end);
-            assertThat(Varint.endChecked(bytes, 1, end - 1)).isEqualTo(-1);
         }
-    }
-
-    @Test
-    void endChecked_longerThanNeededOrEndless_isRefused() {
-        byte[] endless = new byte[12];
-        Arrays.fill(endless, (byte) 0xff);
-        assertThat(Varint.endChecked(endless, 0, endless.length)).isEqualTo(-1);
-        assertThat(Varint.endChecked(endless, 10, endless.length)).isEqualTo(-1);
-        assertThat(Varint.endChecked(new byte[] {(byte) 0x80, 0}, 0, 2)).isEqualTo(-1);
     }
 
     @Test

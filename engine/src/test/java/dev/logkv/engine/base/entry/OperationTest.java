@@ -75,28 +75,6 @@ class OperationTest {
     }
 
     @Test
-    void atChecked_anyHeaderInAnArray_agreesWithTheCheckOfASegment() {
-        var random = new SplittableRandom(1);
-        byte[] alphabet = {0, 1, 1, 2, 3, 4, 5, 6, 7, -128, -127, -1};
-        int valid = 0;
-        for (int round = 0; round < 50_000; round++) {
-            byte[] bytes = new byte[1 + random.nextInt(round % 2 == 0 ? 12 : 200)];
-            for (int i = 0; i < Math.min(bytes.length, 8); i++) {
-                bytes[i] = alphabet[random.nextInt(alphabet.length)];
-            }
-            int end = 1 + random.nextInt(bytes.length);
-            Operation operation = new Operation();
-
-            long found = operation.atChecked(bytes, 0, end) ? operation.end() : -1;
-
-            assertThat(found)
-                    .isEqualTo(Operation.tabledEndChecked(MemorySegment.ofArray(bytes), 0, end));
-            valid += found < 0 ? 0 : 1;
-        }
-        assertThat(valid).isGreaterThan(1_000);
-    }
-
-    @Test
     void keys_inArraysAndSegments_compareAsUnsignedBytes() {
         var random = new SplittableRandom(1);
         for (int round = 0; round < 20_000; round++) {

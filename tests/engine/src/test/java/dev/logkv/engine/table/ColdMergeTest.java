@@ -8,6 +8,8 @@ import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.piece.PieceReader;
 import dev.logkv.testkit.fs.WatchedLoads;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -79,17 +81,14 @@ class ColdMergeTest {
         }
     }
 
-    /** Returns sample offsets in every data block and in the index. */
+    /** Returns sample offsets in every data piece. */
     private static List<Long> places(Table table) {
         List<Long> places = new ArrayList<>();
-        BlockIndex index = table.contents().index();
-        for (int block = 0; block < index.blocks(); block++) {
-            for (long at = 0; at < index.storedBytes(block); at += 17) {
-                places.add(index.offset(block) + at);
+        PieceReader index = table.reader();
+        for (int piece = 0; piece < index.pieces(); piece++) {
+            for (long at = 0; at < index.storedBytes(piece); at += 17) {
+                places.add(index.offset(piece) + at);
             }
-        }
-        for (long at = 0; at < table.footer().indexBytes(); at += 17) {
-            places.add(table.footer().indexOffset() + at);
         }
         return places;
     }

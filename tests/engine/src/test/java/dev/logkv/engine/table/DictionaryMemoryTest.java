@@ -7,6 +7,7 @@ import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

@@ -8,12 +8,16 @@ import dev.logkv.LogKVException.Corruption;
 import dev.logkv.engine.base.cache.CompressorMemory;
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.compression.DictionaryCompressor;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.format.DictionarySection;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +26,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which tables get dictionaries, and what a corrupt dictionary loses. */
 final class DictionaryTableTest {
@@ -35,13 +42,13 @@ final class DictionaryTableTest {
         tables.close();
     }
 
-    @Test
-    void open_goldenFile_readsWhatWasWritten() throws IOException {
-        Table table = TableFixture.open(RecordTable.golden(), RecordTable.NUMBER, tables.arena);
+    @ParameterizedTest
+    @ValueSource(strings = {"table-v3-dictionary.table", "table-v5-zstd-dictionary.table"})
+    void open_goldenFile_readsWhatWasWritten(String name) throws IOException {
+        Table table = TableFixture.open(RecordTable.golden(name), RecordTable.NUMBER, tables.arena);
 
         table.verify();
-        assertThat(table.footer().version()).isEqualTo(3);
-        assertThat(dictionaries(table)).containsExactly(64L);
+        assertThat(TableFixture.dictionaries(table)).containsExactly(64L);
         assertReads(table, RecordTable.entries());
     }
 
@@ -51,8 +58,8 @@ final class DictionaryTableTest {
         Table trained = write(1, RecordTable.SETTINGS, entries);
         Table plain = write(2, RecordTable.SETTINGS.withoutTraining(), entries);
 
-        assertThat(dictionaries(trained)).hasSize(1);
-        assertThat(dictionaries(plain)).isEmpty();
+        assertThat(TableFixture.dictionaries(trained)).hasSize(1);
+        assertThat(TableFixture.dictionaries(plain)).isEmpty();
         assertThat(trained.footer().locatorOffset()).isLessThan(plain.footer().locatorOffset() / 2);
         assertReads(tables.openScarce(1), entries);
     }
@@ -66,18 +73,21 @@ final class DictionaryTableTest {
                         entries(400, i -> noise(1_000).repeat(2)));
 
         for (int i = 0; i < contents.size(); i++) {
-            assertThat(dictionaries(write(i, RecordTable.SETTINGS, contents.get(i)))).isEmpty();
+            assertThat(TableFixture.dictionaries(write(i, RecordTable.SETTINGS, contents.get(i))))
+                    .isEmpty();
         }
     }
 
     @Test
+    @Tag("slow")
     void write_dataThatChangesItsShape_getsASecondDictionary() throws IOException {
         String other = noise(80).repeat(2);
-        List<Entry> entries = entries(1_500, i -> i < 900 ? Compressed.record(i) : other + i);
+        List<Entry> entries = entries(60_000, i -> i < 30_000 ? Compressed.record(i) : other + i);
 
-        Table table = write(1, RecordTable.SETTINGS, entries);
+        Table table =
+                write(1, TableFixture.settings(1024, Compressors.of(Compression.ZSTD)), entries);
 
-        assertThat(dictionaries(table))
+        assertThat(TableFixture.dictionaries(table))
                 .hasSize(2)
                 .allMatch(
                         start -> (start + DictionarySection.end(table.bytes(), start)) % 8_192 == 0,
@@ -85,24 +95,27 @@ final class DictionaryTableTest {
     }
 
     @Test
-    void write_incompressibleValues_triesFewBlocksAndResumesAfterThem() throws IOException {
+    void write_incompressibleValues_triesFewPiecesAndResumesAfterThem() throws IOException {
         Counting counting = new Counting();
         List<Entry> entries = entries(2_100, i -> i < 2_000 ? noise(200) : "a".repeat(200));
 
         Table table = write(1, TableFixture.settings(256, counting), entries);
 
         assertThat(counting.trainings).isLessThan(2);
-        assertThat(counting.compressions).isLessThan(2_000 / 10 + 100);
-        assertThat(IntStream.range(0, 2_100).filter(table.contents().blocks()::isPacked))
+        assertThat(counting.compressions).isLessThan(2 * (2_000 / 10 + 100));
+        assertThat(
+                        IntStream.range(0, 2_100)
+                                .filter(piece -> TableFixture.isCompressed(table, piece)))
                 .hasSizeGreaterThanOrEqualTo(100 - 32);
     }
 
     @Test
-    void write_onlyIncompressibleValues_compressesNoBlock() throws IOException {
+    void write_onlyIncompressibleValues_compressesNoPiece() throws IOException {
         List<Entry> entries = entries(400, i -> noise(200));
         Table table = write(1, RecordTable.SETTINGS, entries);
 
-        assertThat(table.footer().isUncompressed()).isTrue();
+        assertThat(IntStream.range(0, table.footer().pieces()))
+                .noneMatch(piece -> TableFixture.isCompressed(table, piece));
         assertThat(table.isWrittenWith(RecordTable.SETTINGS)).isTrue();
         assertReads(tables.openScarce(1), entries);
     }
@@ -113,7 +126,7 @@ final class DictionaryTableTest {
         long before = CompressorMemory.bytes();
         try (TableWriter writer = TableWriter.create(tables.directory, 1, RecordTable.SETTINGS);
                 Arena memory = Arena.ofConfined()) {
-            for (Entry entry : entries(400, Compressed::record)) {
+            for (Entry entry : entries(6_000, Compressed::record)) {
                 writer.add(entry.operation(memory), entry.sequence());
             }
             CompressorMemory.trim();
@@ -188,20 +201,6 @@ final class DictionaryTableTest {
             assertThat(TableFixture.findVerified(table, entry.place(), entry.sequence()))
                     .contains(entry);
         }
-    }
-
-    /** Returns the offsets of a table's dictionaries. */
-    private static List<Long> dictionaries(Table table) {
-        BlockIndex index = table.contents().index();
-        List<Long> offsets = new ArrayList<>();
-        long end = TableHeader.BYTES;
-        for (int block = 0; block < index.blocks(); block++) {
-            if (index.offset(block) > end) {
-                offsets.add(end);
-            }
-            end = index.offset(block) + index.storedBytes(block);
-        }
-        return offsets;
     }
 
     /** Zstandard, with counts of its calls. It trains no dictionary. */

@@ -44,18 +44,14 @@ record Entry(BucketKey place, long sequence, byte kind, byte[] value, long expir
 
     /** Copies the operation that a cursor or a lookup returned. */
     static Entry of(Operation operation, long sequence) {
-        byte[] key = copy(operation.bytes(), operation.keyOffset(), operation.keyBytes());
-        byte[] value = copy(operation.bytes(), operation.valueOffset(), operation.valueBytes());
+        byte[] key = operation.copyOfKey();
+        byte[] value = operation.isSeparated() ? new byte[0] : operation.copyOfValue();
         return new Entry(
                 new BucketKey(operation.bucket(), key),
                 sequence,
                 operation.kind(),
                 value,
                 operation.expiryMillis());
-    }
-
-    private static byte[] copy(MemorySegment bytes, long from, int length) {
-        return bytes.asSlice(from, length).toArray(ValueLayout.JAVA_BYTE);
     }
 
     /** Encodes the operation into native memory, in the log's format. */

@@ -3,6 +3,8 @@ package dev.logkv.engine.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.write.TableSettings;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -22,17 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("text")
 class GoldenTableTest {
 
-    private static final TableSettings SETTINGS =
-            new TableSettings(
-                    TableFixture.STORE_ID,
-                    TableFixture.HASH_SEED,
-                    256,
-                    null,
-                    TableHeader.PLAIN,
-                    false,
-                    _ -> {},
-                    true);
-
     private final TableFixture tables = new TableFixture();
 
     @AfterEach
@@ -40,19 +31,13 @@ class GoldenTableTest {
         tables.close();
     }
 
-    @Test
-    void write_theSameEntries_givesTheSameBytes() throws IOException {
-        tables.write(SmallTable.NUMBER, SETTINGS, SmallTable.entries(), SmallTable.deletions());
-        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(SampleTable.V1.bytes()));
-    }
-
     /** Not with LZ4, whose encoder is free to choose other matches. */
     @Test
-    void write_theSameEntriesInPieces_givesTheSameBytes() throws IOException {
+    void write_theSameEntries_givesTheSameBytes() throws IOException {
         TableSettings settings = TableFixture.settings(256, null);
         tables.write(SmallTable.NUMBER, settings, SmallTable.entries(), SmallTable.deletions());
 
-        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(SampleTable.V4.bytes()));
+        assertThat(hex(tables.read(SmallTable.NUMBER))).isEqualTo(hex(SampleTable.V5.bytes()));
     }
 
     @ParameterizedTest
@@ -78,12 +63,12 @@ class GoldenTableTest {
                 .contains("entries          44, of which tombstones 1, expiring 20")
                 .contains("expiry           2023-11-14T22:13:20Z to 2023-11-14T22:13:20.019Z")
                 .contains("sequence         2 to 61")
-                .contains("64  data block 0, ")
+                .contains("64  piece 0, ")
                 .contains("31: put bucket 1, key \"btc\", value of 7 bytes \"4411.31\"")
                 .contains("5: delete bucket 1, key \"eth\"")
                 .contains("expires 2023-11-14T22:13:20Z")
                 .contains("60: delete from bucket 2, key \"xrp-eth/05\" to bucket 2, key \"xrp-")
-                .contains("locator, 4 lines, 24 slots used, 0 lines overflowed")
+                .contains("locator, 4 lines, 24 slots used")
                 .endsWith("every part is intact\n");
     }
 

@@ -9,12 +9,16 @@ import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.table.lz4.Lz4;
+import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.tree.compaction.RunLookup;
 import dev.logkv.testkit.crash.Change;
-import dev.logkv.testkit.fuzz.FuzzFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,17 +26,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the dictionaries, pieces and locator of format version 4. */
+/** Tests the dictionaries, pieces and locator with the built-in compressor. */
 class PieceTableTest {
+    private static final String LEGACY = "table-v4-dictionary.table";
+    private static final String CURRENT = "table-v5-lz4-dictionary.table";
     private static final long NUMBER = RecordTable.NUMBER;
     private static final TableSettings SETTINGS =
-            TableFixture.settings(TableSettings.BLOCK_BYTES, Lz4.PLAIN);
+            TableFixture.settings(TableSettings.BATCH_BYTES, Lz4.PLAIN);
 
     private final TableFixture tables = new TableFixture();
     private final List<Entry> records = RecordTable.entries(1_000);
@@ -42,17 +52,20 @@ class PieceTableTest {
         tables.close();
     }
 
-    @Test
-    void goldenTable_withADictionary_hasItsEntries() throws IOException {
-        Table table = TableFixture.open(golden(), NUMBER, tables.arena);
+    @ParameterizedTest
+    @ValueSource(strings = {LEGACY, CURRENT})
+    void goldenTable_withADictionary_hasItsEntries(String name) throws IOException {
+        Table table = TableFixture.open(RecordTable.golden(name), NUMBER, tables.arena);
 
-        assertThat(dictionaries(table)).isOne();
+        assertThat(TableFixture.dictionaries(table)).hasSize(1);
         check(table, records);
     }
 
-    @Test
-    void dictionary_withOneCopyLost_losesNothing_andWithBothOnlyErrs() throws IOException {
-        byte[] file = golden();
+    @ParameterizedTest
+    @ValueSource(strings = {LEGACY, CURRENT})
+    void dictionary_withOneCopyLost_losesNothing_andWithBothOnlyErrs(String name)
+            throws IOException {
+        byte[] file = RecordTable.golden(name);
         file[TableHeader.BYTES + 100] ^= 1;
         Table table = TableFixture.open(file, NUMBER, tables.arena);
         assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
@@ -66,17 +79,16 @@ class PieceTableTest {
                 .hasMessageContaining("both copies");
     }
 
-    @Test
-    void anyByte_changedWhileTheTableIsOpen_givesNoWrongAnswer() throws IOException {
-        byte[] bytes = golden();
+    @ParameterizedTest
+    @ValueSource(strings = {LEGACY, CURRENT})
+    void anyByte_changedWhileTheTableIsOpen_givesNoWrongAnswer(String name) throws IOException {
+        byte[] bytes = RecordTable.golden(name);
         MemorySegment file =
                 tables.arena.allocate(bytes.length).copyFrom(MemorySegment.ofArray(bytes));
         Table table = Table.of(file, TableFiles.name(NUMBER), NUMBER, null, null);
         check(table, records);
         int errors = 0;
-        for (long at = table.contents().index().offset(0);
-                at < bytes.length;
-                at += Effort.of(211, 1)) {
+        for (long at = table.reader().offset(0); at < bytes.length; at += Effort.of(211, 1)) {
             file.set(Layouts.U8, at, (byte) (bytes[(int) at] ^ 1 << at % 8));
             for (Entry entry : records) {
                 try {
@@ -96,26 +108,132 @@ class PieceTableTest {
         assertThat(errors).isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {LEGACY, CURRENT})
+    void salvage_withoutAnythingAfterTheData_findsEveryEntryByItsPiece(String name)
+            throws IOException {
+        byte[] golden = RecordTable.golden(name);
+        Table table = TableFixture.open(golden, NUMBER, tables.arena);
+        byte[] cut = Arrays.copyOf(golden, (int) table.footer().locatorOffset());
+        var losses = new ArrayList<Loss>();
+
+        assertThat(TableFixture.salvage(cut, NUMBER, table.properties(), losses))
+                .isEqualTo(records);
+        assertThat(losses).isNotEmpty().allMatch(loss -> loss.operations() == 0);
+    }
+
     @Test
-    void salvage_withoutAnythingAfterTheData_findsEveryEntryByItsPiece() throws IOException {
-        Table table = TableFixture.open(golden(), NUMBER, tables.arena);
-        byte[] cut = Arrays.copyOf(golden(), (int) table.footer().locatorOffset());
-
-        try (FuzzFiles files = FuzzFiles.of(TableFiles.name(NUMBER), cut);
-                Arena arena = Arena.ofConfined()) {
+    void anySector_zeroed_losesOnlyTheEntriesOfItsPieces() throws IOException {
+        List<Entry> entries = RecordTable.entries(3_000);
+        TableProperties written = tables.write(1, SETTINGS, entries, List.of());
+        PieceReader index = tables.open(1).reader();
+        byte[] intact = tables.read(1);
+        for (int sector = 0; sector < intact.length; sector += 4096) {
+            byte[] file = intact.clone();
+            Arrays.fill(file, sector, Math.min(sector + 4096, file.length), (byte) 0);
+            var expected = new ArrayList<Entry>();
+            for (int piece = 0, first = 0; piece < index.pieces(); piece++) {
+                int end = first + (int) index.entries(piece);
+                int from = (int) index.offset(piece);
+                int to = from + (int) index.storedBytes(piece);
+                if (Arrays.equals(file, from, to, intact, from, to)) {
+                    expected.addAll(entries.subList(first, end));
+                }
+                first = end;
+            }
             var losses = new ArrayList<Loss>();
-            TableSalvage salvage =
-                    TableSalvage.open(
-                            files.directory(),
-                            NUMBER,
-                            TableFixture.STORE_ID,
-                            table.properties(),
-                            null,
-                            arena,
-                            losses::add);
 
-            assertThat(TableFixture.all(Objects.requireNonNull(salvage))).isEqualTo(records);
-            assertThat(losses).isNotEmpty().allMatch(loss -> loss.operations() == 0);
+            assertThat(TableFixture.salvage(file, 1, written, losses))
+                    .as("at %s", sector)
+                    .isEqualTo(expected);
+            assertThat(losses.stream().mapToLong(Loss::operations).sum())
+                    .isEqualTo(entries.size() - expected.size());
+        }
+    }
+
+    @Test
+    void index_zeroed_isReplacedByAnExamination() throws IOException {
+        tables.write(1, SETTINGS, records, List.of());
+        TableFooter footer = tables.open(1).footer();
+        byte[] file = tables.read(1);
+        Arrays.fill(file, (int) footer.locatorOffset(), (int) footer.deletionsOffset(), (byte) 0);
+        Table table = TableFixture.open(file, 1, tables.arena);
+        BucketKey place = records.get(500).place();
+        assertThatThrownBy(() -> table.cursor(place, null, false)).isInstanceOf(Corruption.class);
+
+        CorruptTable examined = Objects.requireNonNull(CorruptTable.examine(table));
+
+        assertThat(examined.lost(table.properties().first())).isEmpty();
+        assertThat(TableFixture.all(table.cursor(place, null, false)))
+                .isEqualTo(records.subList(500, 1_000));
+        assertThat(records)
+                .allMatch(entry ->
+                        TableFixture.find(table, entry.place(), 999).equals(Optional.of(entry)));
+    }
+
+    /** With every value corrupt, whatever reads one fails. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 600, 5_000, 100_000, 2 << 20})
+    void keys_areReadWithoutAnyValue(int valueBytes) throws IOException {
+        List<Entry> entries =
+                IntStream.range(0, Math.max(3, 20_000 / valueBytes))
+                        .mapToObj(i -> RecordTable.entry(i, "abcd".repeat(valueBytes / 4)))
+                        .toList();
+        tables.write(1, SETTINGS, entries, List.of());
+        PieceReader index = tables.open(1).reader();
+        byte[] file = tables.read(1);
+        for (int piece = 0; piece < index.pieces(); piece++) {
+            file[(int) (index.offset(piece) + index.storedBytes(piece)) - 1] ^= 1;
+        }
+        Table table = TableFixture.open(file, 1, tables.arena);
+
+        TableCursor cursor = table.cursor(null, null, false);
+        for (Entry entry : entries) {
+            assertThat(cursor.next()).isTrue();
+            assertThat(BucketKey.of(cursor.operation())).isEqualTo(entry.place());
+            assertThat(cursor.operation().valueBytes()).isEqualTo(valueBytes);
+            assertThatThrownBy(cursor.operation()::copyOfValue).isInstanceOf(Corruption.class);
+            assertThat(RunLookup.newestIn(table, entry.place(), 9_999)).isEqualTo(entry.sequence());
+        }
+    }
+
+    @Test
+    void cache_keepsPiecesWhoseValuesAreReadAgain_butNotAfterOneScanOrAnyCount()
+            throws IOException {
+        tables.write(1, SETTINGS, records, List.of());
+        Table table = tables.openCached(1);
+        for (int pass = 0; pass < 5; pass++) {
+            TableCursor cursor = table.cursor(null, null, false);
+            assertThat(Stream.generate(cursor::next).takeWhile(more -> more))
+                    .hasSameSizeAs(records);
+        }
+        assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
+        assertThat(tables.cache.stats().bytes()).isZero();
+
+        assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
+        assertThat(TableFixture.all(table.cursor(null, null, true))).isEqualTo(records.reversed());
+
+        assertThat(tables.cache.stats().hits()).isGreaterThan(table.footer().pieces() / 2);
+    }
+
+    /** The number of pieces is around a power of the index's fan-out. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 63, 64, 65, 4_095, 4_096, 4_097})
+    void index_ofAnyDepth_leadsToEachPiece(int pieces) throws IOException {
+        List<Entry> entries =
+                IntStream.range(0, pieces)
+                        .mapToObj(i ->
+                                Entry.put(
+                                        i / 50, Change.bytes("k" + (10_000 + i)), 1, new byte[200]))
+                        .toList();
+        tables.write(1, TableFixture.settings(256, null), entries, List.of());
+        Table table = tables.open(1);
+
+        assertThat(table.footer().pieces()).isEqualTo(pieces);
+        table.verify();
+        for (Entry entry : entries) {
+            TableCursor floor = table.cursor(null, entry.place().successor(), true);
+            assertThat(floor.next() && entry.place().compareTo(floor.operation()) == 0).isTrue();
         }
     }
 
@@ -132,7 +250,7 @@ class PieceTableTest {
         TableProperties alone = tables.write(1, SETTINGS, entries, List.of());
         TableProperties helped = tables.write(2, SETTINGS.helpedBy(atOnce), entries, List.of());
 
-        assertThat(dictionaries(tables.open(1))).isEqualTo(2);
+        assertThat(TableFixture.dictionaries(tables.open(1))).hasSize(2);
         assertThat(alone.fileBytes())
                 .isEqualTo(helped.fileBytes())
                 .isLessThan(alone.dataBytes() / 4);
@@ -149,7 +267,7 @@ class PieceTableTest {
 
         TableProperties written = tables.write(1, SETTINGS, entries, List.of());
 
-        assertThat(dictionaries(tables.open(1))).isZero();
+        assertThat(TableFixture.dictionaries(tables.open(1))).isEmpty();
         assertThat(written.fileBytes()).isLessThan(written.dataBytes() * 11 / 10);
         check(tables.open(1), entries);
     }
@@ -231,28 +349,9 @@ class PieceTableTest {
         }
     }
 
-    /** Counts the gaps before blocks. */
-    private static long dictionaries(Table table) {
-        BlockIndex index = table.contents().index();
-        return IntStream.range(0, index.blocks())
-                .filter(i ->
-                        index.offset(i)
-                                != (i == 0
-                                        ? TableHeader.BYTES
-                                        : index.offset(i - 1) + index.storedBytes(i - 1)))
-                .count();
-    }
-
     private static byte[] noise(long seed, int length) {
         byte[] bytes = new byte[length];
         new SplittableRandom(seed).nextBytes(bytes);
         return bytes;
-    }
-
-    private static byte[] golden() throws IOException {
-        try (InputStream in =
-                PieceTableTest.class.getResourceAsStream("/golden/table-v4-dictionary.table")) {
-            return Objects.requireNonNull(in).readAllBytes();
-        }
     }
 }

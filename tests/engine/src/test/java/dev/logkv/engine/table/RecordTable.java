@@ -3,7 +3,10 @@ package dev.logkv.engine.table;
 import static dev.logkv.build.Utf8.bytes;
 
 import dev.logkv.Compression;
+import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.table.format.Compressors;
 import dev.logkv.engine.table.lz4.Lz4;
+import dev.logkv.engine.table.write.TableSettings;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
@@ -23,35 +26,31 @@ final class RecordTable {
 
     private RecordTable() {}
 
-    /** Writes the golden files of format version 3 into a directory. */
+    /** Writes the golden files of the current format version into a directory. */
     public static void main(String[] args) throws IOException {
+        TableSettings lz4 = TableFixture.settings(256, Lz4.PLAIN);
+        List<Entry> small = SmallTable.entries();
+        write(
+                Path.of(args[0], "table-v5.table"),
+                TableFixture.settings(256, null),
+                small,
+                SmallTable.deletions());
+        write(Path.of(args[0], "table-v5-lz4.table"), lz4, small, SmallTable.deletions());
+        write(Path.of(args[0], "table-v5-zstd.table"), SETTINGS, small, SmallTable.deletions());
+        write(Path.of(args[0], "table-v5-zstd-dictionary.table"), SETTINGS, entries(), List.of());
+        write(
+                Path.of(args[0], "table-v5-lz4-dictionary.table"),
+                TableFixture.settings(1024, Lz4.PLAIN),
+                entries(1_000),
+                List.of());
+    }
+
+    private static void write(
+            Path file, TableSettings settings, List<Entry> entries, List<RangeDeletion> deletions)
+            throws IOException {
         try (TableFixture tables = new TableFixture()) {
-            tables.write(NUMBER, SETTINGS, entries(), List.of());
-            Files.write(Path.of(args[0], "table-v3-dictionary.table"), tables.read(NUMBER));
-        }
-        try (TableFixture tables = new TableFixture()) {
-            tables.write(NUMBER, SETTINGS, SmallTable.entries(), SmallTable.deletions());
-            Files.write(Path.of(args[0], "table-v3.table"), tables.read(NUMBER));
-        }
-        try (TableFixture tables = new TableFixture()) {
-            tables.write(
-                    NUMBER,
-                    TableFixture.settings(256, Lz4.PLAIN),
-                    SmallTable.entries(),
-                    SmallTable.deletions());
-            Files.write(Path.of(args[0], "table-v4-lz4.table"), tables.read(NUMBER));
-        }
-        try (TableFixture tables = new TableFixture()) {
-            tables.write(
-                    NUMBER,
-                    TableFixture.settings(256, null),
-                    SmallTable.entries(),
-                    SmallTable.deletions());
-            Files.write(Path.of(args[0], "table-v4.table"), tables.read(NUMBER));
-        }
-        try (TableFixture tables = new TableFixture()) {
-            tables.write(NUMBER, TableFixture.settings(1024, Lz4.PLAIN), entries(1_000), List.of());
-            Files.write(Path.of(args[0], "table-v4-dictionary.table"), tables.read(NUMBER));
+            tables.write(NUMBER, settings, entries, deletions);
+            Files.write(file, tables.read(NUMBER));
         }
     }
 
@@ -69,8 +68,11 @@ final class RecordTable {
 
     /** Returns the golden file with the {@link #entries}. */
     static byte[] golden() throws IOException {
-        try (InputStream in =
-                RecordTable.class.getResourceAsStream("/golden/table-v3-dictionary.table")) {
+        return golden("table-v5-zstd-dictionary.table");
+    }
+
+    static byte[] golden(String name) throws IOException {
+        try (InputStream in = RecordTable.class.getResourceAsStream("/golden/" + name)) {
             return Objects.requireNonNull(in).readAllBytes();
         }
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** The golden files with the contents of {@link SmallTable}, in blocks of 256 bytes. */
+/** The golden files with the contents of {@link SmallTable}, in batches of 256 bytes. */
 enum SampleTable {
     V1("table-v1.table"),
 
@@ -20,6 +20,9 @@ enum SampleTable {
     V4("table-v4.table"),
 
     V4_LZ4("table-v4-lz4.table"),
+    V5("table-v5.table"),
+    V5_LZ4("table-v5-lz4.table"),
+    V5_ZSTD("table-v5-zstd.table"),
 
     /** Shows the packed bytes, most of which {@link ZeroRuns} leaves as they are. */
     V2_ZERO_RUNS("table-v2-zero-runs.table");

@@ -6,6 +6,8 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableHeader;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -19,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the reads of a table that gets all, some or none of the arrays that speed them up. */
 class SideArraysTest {
 
-    /** Enough blocks for an index of several coarse granules. */
+    /** Enough pieces for an index of several levels. */
     private static final List<Entry> ENTRIES =
             IntStream.range(0, 3_000)
                     .mapToObj(i ->

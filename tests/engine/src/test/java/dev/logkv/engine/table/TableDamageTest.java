@@ -15,6 +15,9 @@ import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -57,7 +60,10 @@ class TableDamageTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V1", "V1_LZ4", "V2_LZ4", "V3_ZSTD", "V4", "V4_LZ4"})
+    @EnumSource(
+            names = {
+                "V1", "V1_LZ4", "V2_LZ4", "V3_ZSTD", "V4", "V4_LZ4", "V5", "V5_LZ4", "V5_ZSTD"
+            })
     void anyByte_changed_isAnErrorAndNeverAWrongAnswer(SampleTable sample) {
         MemorySegment file = file(sample);
         for (long at = 0; at < file.byteSize(); at += Effort.of(5, 1)) {
@@ -71,25 +77,6 @@ class TableDamageTest {
             file.set(Layouts.U8, at, before);
         }
         assertThat(checkAnswers(file, -1)).isZero();
-    }
-
-    @Test
-    void fence_ofAnotherKeyThanItsSeparator_isDamageWithRightChecksumsToo() {
-        MemorySegment file = file(SampleTable.V1);
-        TableFooter footer = open(file).footer();
-        for (long block = 0; block < footer.blocks(); block++) {
-            byte[] changed = file.toArray(Layouts.U8);
-            long fence = footer.indexOffset() + block * IndexLayout.FENCE_BYTES;
-            changed[(int) fence]++;
-            MemorySegment sealed =
-                    tables.arena
-                            .allocate(changed.length, Long.BYTES)
-                            .copyFrom(MemorySegment.ofArray(TableSeal.sealed(changed)));
-
-            assertThatThrownBy(() -> open(sealed).verify())
-                    .isInstanceOf(Corruption.class)
-                    .hasMessageContaining("the index has an invalid entry for block " + block);
-        }
     }
 
     /** Runs every kind of read on a table; returns how many reported corruption. */
@@ -168,9 +155,7 @@ class TableDamageTest {
         }
     }
 
-    /**
-     * Tables that this process wrote skip checksum verification only while all data fits in memory.
-     */
+    /** Bytes are verified again, although this process wrote them and has read them. */
     @Test
     void bytes_changedAfterTheyWereTrusted_areAnErrorWhereMemoryIsScarce() throws IOException {
         tables.write(
@@ -179,7 +164,6 @@ class TableDamageTest {
                 entries,
                 SmallTable.deletions());
         int errors = 0;
-        int errorsOfIndex = 0;
         try (StoreFile written = tables.directory.open(TableFiles.name(SmallTable.NUMBER))) {
             MemorySegment file = written.map(written.size(), true, tables.arena);
             TableFooter footer = tables.open(SmallTable.NUMBER).footer();
@@ -208,12 +192,10 @@ class TableDamageTest {
                     met += checkFindLast(at, entry, foundLast);
                 }
                 errors += met;
-                errorsOfIndex += at >= footer.indexOffset() ? met : 0;
                 file.set(Layouts.U8, at, before);
             }
         }
-        assertThat(errors).isGreaterThan(errorsOfIndex);
-        assertThat(errorsOfIndex).isPositive();
+        assertThat(errors).isPositive();
     }
 
     /** Opens the table as one that this process wrote, and scans all of it. */

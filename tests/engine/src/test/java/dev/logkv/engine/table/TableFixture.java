@@ -4,13 +4,23 @@ import dev.logkv.engine.base.cache.ReadResources;
 import dev.logkv.engine.base.cache.Residency;
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.KeyHash;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.piece.PieceHeader;
+import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
+import dev.logkv.testkit.fuzz.FuzzFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -31,9 +41,10 @@ final class TableFixture implements AutoCloseable {
     final SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
     final Directory directory = fs.openDirectory(Path.of("/tables"));
     final Arena arena = Arena.ofShared();
+    final ReadResources cache = new ReadResources(Long.MAX_VALUE, 0);
 
-    static TableSettings settings(int blockBytes, @Nullable BlockCompressor compressor) {
-        return new TableSettings(STORE_ID, HASH_SEED, blockBytes, compressor);
+    static TableSettings settings(int batchBytes, @Nullable BlockCompressor compressor) {
+        return new TableSettings(STORE_ID, HASH_SEED, batchBytes, compressor);
     }
 
     TableProperties write(
@@ -60,6 +71,12 @@ final class TableFixture implements AutoCloseable {
     /** Opens a table as if the store did not fit into memory. */
     Table openScarce(long number) throws IOException {
         return Table.open(directory, number, STORE_ID, arena, scarce());
+    }
+
+    /** Opens a table with a block cache, which keeps the pieces that are read repeatedly. */
+    Table openCached(long number) throws IOException {
+        return Table.open(
+                directory, number, STORE_ID, arena, Residency.open(directory, cache, 64 << 20));
     }
 
     /** Returns a {@link Residency} that reports that nothing fits into memory. */
@@ -114,6 +131,40 @@ final class TableFixture implements AutoCloseable {
 
     private static Optional<Entry> entry(Operation view, long found) {
         return found == Table.ABSENT ? Optional.empty() : Optional.of(Entry.of(view, found));
+    }
+
+    /** Returns the offsets of a table's dictionaries, which fill the gaps before pieces. */
+    static List<Long> dictionaries(Table table) {
+        PieceReader index = table.reader();
+        List<Long> offsets = new ArrayList<>();
+        long end = TableHeader.BYTES;
+        for (int piece = 0; piece < index.pieces(); piece++) {
+            if (index.offset(piece) > end) {
+                offsets.add(end);
+            }
+            end = index.offset(piece) + index.storedBytes(piece);
+        }
+        return offsets;
+    }
+
+    /** Returns whether any part of a piece is compressed. */
+    static boolean isCompressed(Table table, int piece) {
+        return (table.bytes().get(Layouts.U8, table.reader().offset(piece))
+                        & (PieceHeader.KEYS_COMPRESSED | PieceHeader.VALUES_COMPRESSED))
+                != 0;
+    }
+
+    /** Returns the entries that a repair finds in some bytes. */
+    static List<Entry> salvage(
+            byte[] file, long number, @Nullable TableProperties known, List<Loss> losses)
+            throws IOException {
+        try (FuzzFiles files = FuzzFiles.of(TableFiles.name(number), file);
+                Arena memory = Arena.ofConfined()) {
+            TableSalvage salvage =
+                    TableSalvage.open(
+                            files.directory(), number, STORE_ID, known, null, memory, losses::add);
+            return salvage == null ? List.of() : all(salvage);
+        }
     }
 
     static List<Entry> all(EntryCursor cursor) {

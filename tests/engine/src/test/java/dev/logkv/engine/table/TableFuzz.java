@@ -8,13 +8,12 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.testkit.fuzz.FuzzFiles;
 import dev.logkv.testkit.fuzz.FuzzOracle;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -112,16 +111,7 @@ public final class TableFuzz {
         return entries;
     }
 
-    /** Copies an entry like the engine, which allocates by the stored lengths before it reads. */
     private static Entry copy(Operation operation, long sequence) {
-        BucketKey.of(operation);
-        MemorySegment.copy(
-                operation.bytes(),
-                ValueLayout.JAVA_BYTE,
-                operation.valueOffset(),
-                new byte[operation.valueBytes()],
-                0,
-                operation.valueBytes());
         return Entry.of(operation, sequence);
     }
 

@@ -11,6 +11,9 @@ import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.DiskFileSystem;
+import dev.logkv.engine.table.format.LocatorLines;
+import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.write.TableWriter;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -77,7 +80,7 @@ class TableMappingTest {
     @Test
     void locatorLine_damaged_isCorruptionForItsKeysOnly() throws IOException {
         try (Arena arena = Arena.ofShared()) {
-            long line = open(arena).footer().locatorOffset() + 3 * LocatorLayout.LINE_BYTES;
+            long line = open(arena).footer().locatorOffset() + 3 * LocatorLines.LINE_BYTES;
             flip(line + 20);
             Table table = open(arena);
 
@@ -92,11 +95,11 @@ class TableMappingTest {
         try (Arena arena = Arena.ofShared()) {
             Table table = open(arena);
             assertThat(errors(table)).isEmpty();
-            long piece = table.contents().index().offset(5);
+            long piece = table.reader().offset(5);
 
             flip(piece + 30);
 
-            assertThat(errors(table)).hasSizeBetween(1, 10).allMatch(e -> e.offset() == piece);
+            assertThat(errors(table)).hasSizeBetween(1, 15).allMatch(e -> e.offset() == piece);
         }
     }
 

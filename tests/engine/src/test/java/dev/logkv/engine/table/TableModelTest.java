@@ -6,8 +6,9 @@ import dev.logkv.Compression;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.entry.BucketKey;
-import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.RangeDeletion;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.testkit.model.RandomKeys;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ class TableModelTest {
         SplittableRandom random = new SplittableRandom(seed);
         RandomKeys keys = new RandomKeys(seed);
         fill(random, keys);
-        int blockBytes = random.nextBoolean() ? 256 : random.nextInt(256, 32 << 10);
+        int batchBytes = random.nextBoolean() ? 256 : random.nextInt(256, 32 << 10);
         @Nullable BlockCompressor compressor =
                 switch (random.nextInt(4)) {
                     case 0 -> new ZeroRuns();
@@ -55,18 +56,21 @@ class TableModelTest {
         try (TableFixture tables = new TableFixture()) {
             TableProperties written =
                     tables.write(
-                            seed, TableFixture.settings(blockBytes, compressor), model, deletions);
+                            seed, TableFixture.settings(batchBytes, compressor), model, deletions);
             Table table = tables.open(seed);
             assertThat(table.properties()).isEqualTo(written);
             properties(written);
             table.verify();
             assertThat(table.rangeDeletions().all()).containsExactlyInAnyOrderElementsOf(deletions);
             Table scarce = tables.openScarce(seed);
+            Table cached = tables.openCached(seed);
             for (int i = 0; i < QUESTIONS; i++) {
                 finds(table, random, keys);
                 findsLast(scarce, random, keys);
                 scans(table, random, keys);
                 seeks(table, random, keys);
+                finds(cached, random, keys);
+                seeks(i % 4 == 0 ? scarce : cached, random, keys);
             }
         }
     }
@@ -176,10 +180,7 @@ class TableModelTest {
         @Nullable BucketKey from = random.nextBoolean() ? null : place(random, keys);
         @Nullable BucketKey to = random.nextBoolean() ? null : place(random, keys);
         boolean reversed = random.nextBoolean();
-        TableCursor cursor =
-                from != null && to != null
-                        ? table.scan(from, to, reversed)
-                        : table.cursor(from, to, reversed);
+        TableCursor cursor = table.cursor(from, to, reversed);
         List<Entry> left = within(from, to, reversed);
         boolean more = true;
         while (more) {
@@ -195,10 +196,8 @@ class TableModelTest {
             }
             assertThat(more).isEqualTo(next < left.size());
             if (more) {
-                Operation found = cursor.operation();
-                Operation stored =
-                        DeferredValue.isIn(found) ? DeferredValue.read(table, found, true) : found;
-                assertThat(Entry.of(stored, cursor.sequence())).isEqualTo(left.get(next));
+                assertThat(Entry.of(cursor.operation(), cursor.sequence()))
+                        .isEqualTo(left.get(next));
                 left = left.subList(next + 1, left.size());
             }
         }

@@ -1,9 +1,18 @@
 package dev.logkv.engine.table;
 
+import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.encoding.EnvelopeFuzz;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.StoredChecksum;
+import dev.logkv.engine.table.format.DictionarySection;
+import dev.logkv.engine.table.format.LocatorLines;
+import dev.logkv.engine.table.format.Salt;
+import dev.logkv.engine.table.format.Section;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.legacy.LegacySeal;
+import dev.logkv.engine.table.piece.PieceHeader;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -52,8 +61,31 @@ public final class TableSeal {
                 && isWithin(deletionsBytes)
                 && isWithin(indexBytes)
                 && index >= 0) {
-            int blocks = footer.get(Layouts.U32, TableFooter.BLOCKS);
-            index(index, indexBytes, locator, lines, blocks);
+            boolean hasLocator =
+                    isWithin(locator)
+                            && lines >= 0
+                            && lines <= (base - locator) / LocatorLines.LINE_BYTES;
+            for (long line = 0;
+                    hasLocator && Envelope.version(footer) >= 4 && line < lines;
+                    line++) {
+                LocatorLines.of(Envelope.fileNumber(bytes), locator)
+                        .seal(bytes, locator + line * LocatorLines.LINE_BYTES, line);
+            }
+            if (Envelope.version(footer) < TableHeader.VERSION) {
+                int blocks = footer.get(Layouts.U32, TableFooter.PIECES);
+                LegacySeal.seal(
+                        bytes,
+                        Envelope.version(footer),
+                        index,
+                        indexBytes,
+                        blocks,
+                        locator,
+                        hasLocator ? lines : 0);
+            } else {
+                pieces(TableHeader.BYTES, index);
+                pieces(index, deletions);
+                sections(index, deletions);
+            }
             section(index, indexBytes, TableFooter.INDEX_CHECKSUM);
         }
         EnvelopeFuzz.seal(footer);
@@ -69,69 +101,37 @@ public final class TableSeal {
         }
     }
 
-    private void index(long index, long indexBytes, long locator, long lines, int blocks) {
-        IndexLayout layout = IndexLayout.of(Envelope.version(footer), (byte) 0);
-        if (blocks < 0 || layout.pageChecksums(blocks) > indexBytes) {
-            return;
-        }
-        for (int block = 0; block < blocks; block++) {
-            long descriptor =
-                    index
-                            + IndexLayout.descriptors(blocks)
-                            + (long) block * layout.descriptorBytes();
-            long offset = layout.offset(bytes, descriptor);
-            int stored = layout.storedBytes(bytes, descriptor);
-            if (offset >= 0 && stored >= 0 && offset <= base && stored <= base - offset) {
-                pieces(offset, stored);
-                bytes.set(
-                        Layouts.U32,
-                        descriptor + layout.checksumOffset(),
-                        StoredChecksum.of(bytes, offset, stored));
+    private void pieces(long from, long to) {
+        for (long at = from, end = from; at < to; at = end) {
+            byte[] head = Bytes.copy(bytes, at, 2 * PieceHeader.BYTES_MAX);
+            PieceHeader piece = PieceHeader.parse(head, 0, to - at);
+            end = piece == null ? DictionarySection.end(bytes, at) : at + piece.bytes();
+            if (end == at) {
+                return;
+            }
+            if (piece != null) {
+                part(at, piece.keysEnd());
+            }
+            if (piece != null && piece.valuesBytes() > 0) {
+                part(at + piece.valuesStart(), piece.valuesBytes());
             }
         }
-        if (isWithin(locator)
-                && lines >= 0
-                && lines <= (base - locator) / LocatorLayout.LINE_BYTES
-                && layout.separators(blocks, lines) <= indexBytes) {
-            pages(index + layout.pageChecksums(blocks), locator, lines);
-        }
     }
 
-    private void pages(long checksums, long locator, long lines) {
-        for (long line = 0; hasPieces() && line < lines; line++) {
-            PieceLines.of(Envelope.fileNumber(bytes), locator)
-                    .seal(bytes, locator + line * LocatorLayout.LINE_BYTES, line);
-        }
-        for (long page = 0; page < LocatorLayout.pages(lines); page++) {
-            long from = page * LocatorLayout.PAGE_BYTES;
-            long length =
-                    Math.min(LocatorLayout.PAGE_BYTES, lines * LocatorLayout.LINE_BYTES - from);
-            bytes.set(
-                    Layouts.U32,
-                    checksums + page * Integer.BYTES,
-                    StoredChecksum.of(bytes, locator + from, length));
-        }
+    private void part(long offset, int length) {
+        int salt = Salt.of(Envelope.fileNumber(bytes), offset);
+        bytes.set(Layouts.U32, offset + length, StoredChecksum.of(bytes, offset, length) ^ salt);
     }
 
-    private boolean hasPieces() {
-        return Envelope.version(footer) == TableHeader.IN_PIECES;
-    }
-
-    private void pieces(long offset, int stored) {
-        byte[] block = bytes.asSlice(offset, stored).toArray(Layouts.U8);
-        try {
-            for (int at = 0; hasPieces() && at < stored; ) {
-                Piece piece = new Piece(block, at);
-                PackedBlock.require(piece.end() <= stored);
-                bytes.set(
-                        Layouts.U32,
-                        offset + piece.payloadEnd,
-                        Piece.crc(block, at, piece.payloadEnd)
-                                ^ Piece.salt(Envelope.fileNumber(bytes), offset + at));
-                at = piece.end();
+    private void sections(long index, long end) {
+        long at = end - (long) footer.get(Layouts.U32, TableFooter.SECTIONS) * Section.STORED_BYTES;
+        for (long offset = TableHeader.BYTES; at >= index && at < end; at += Section.STORED_BYTES) {
+            long length = bytes.get(Layouts.U64, at);
+            if (length < 0 || length > index - offset) {
+                return;
             }
-        } catch (PackedBlock.Malformed ignored) {
-            // The rest of the block stays as it is.
+            bytes.set(Layouts.U32, at + Long.BYTES, StoredChecksum.of(bytes, offset, length));
+            offset += length;
         }
     }
 }

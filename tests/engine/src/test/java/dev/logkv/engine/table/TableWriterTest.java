@@ -9,6 +9,9 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.fs.FileOutput;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.testkit.fs.Faults;
 import dev.logkv.testkit.fs.FileOperation;
 import java.io.IOException;
@@ -31,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TableWriterTest {
 
     private static final TableSettings SETTINGS =
-            TableFixture.settings(TableSettings.BLOCK_BYTES, null);
+            TableFixture.settings(TableSettings.BATCH_BYTES, null);
 
     private final TableFixture tables = new TableFixture();
 
@@ -263,8 +266,8 @@ class TableWriterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 255, 32_769})
-    void settings_withBlocksOutOfRange_areRefused(int blockBytes) {
-        assertThatThrownBy(() -> TableFixture.settings(blockBytes, null))
+    void settings_withBatchesOutOfRange_areRefused(int batchBytes) {
+        assertThatThrownBy(() -> TableFixture.settings(batchBytes, null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("between 256 and");
     }

@@ -72,7 +72,7 @@ class DefaultCompressionTest {
 
             reopened.scheduler().advance(9_000);
 
-            assertThat(versions()).containsOnly(4);
+            assertThat(versions()).containsOnly(5);
             assertThat(db.get(key(7))).isEqualTo(value(7));
         }
         assertThat(LogKV.verify(store).problems()).isEmpty();

@@ -118,8 +118,8 @@ final class LargeNeighborTest {
     }
 
     /**
-     * Measures the second and third calls, and returns the smaller result. The first reads each
-     * large entry's key, and a later one may create the block cache's table.
+     * Measures the second and third calls, and returns the smaller result. One of them may create
+     * the block cache's table.
      */
     private static long allocatedBy(Supplier<@Nullable Object> read) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -13,7 +13,7 @@ import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.testkit.crash.Change;
 import dev.logkv.testkit.crash.History;
 import dev.logkv.testkit.crash.StoreAction;

@@ -48,14 +48,15 @@ class GoldenStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CLOSED, LZ4, 4", "LZ4, LZ4, 4", "LZ4, NONE, 4", "LZ4, ZSTD, 3", "ZSTD, NONE, 4"})
-    void compact_storeOfARelease_convertsEveryTable(
-            GoldenKind kind, Compression compression, byte version) throws IOException {
+    @CsvSource({"CLOSED, LZ4", "LZ4, LZ4", "LZ4, NONE", "LZ4, ZSTD", "ZSTD, ZSTD", "ZSTD, NONE"})
+    void compact_storeOfARelease_convertsEveryTable(GoldenKind kind, Compression compression)
+            throws IOException {
         for (Path archive : Releases.tested(GoldenStore.archives(kind))) {
             Path directory = root.resolve(String.valueOf(archive.getFileName()));
             GoldenStore.unpack(kind, archive, directory).convert(compression);
 
-            assertThat(tableFormats(directory)).containsExactly(List.of(version, compression.id()));
+            assertThat(tableFormats(directory))
+                    .containsExactly(List.of((byte) 5, compression.id()));
         }
     }
 

@@ -14,6 +14,8 @@ import dev.logkv.Range;
 import dev.logkv.Snapshot;
 import dev.logkv.Stats;
 import dev.logkv.Transaction;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.piece.PieceHeader;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.crash.Change;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -157,6 +160,26 @@ public class LocalCorruptionTest {
         }
 
         assertThatThrownBy(() -> count(Range.all())).isInstanceOf(LogKVException.Corruption.class);
+    }
+
+    @Test
+    void scan_overACorruptValue_failsOnlyWhereItReadsOne() throws IOException {
+        fill(1, "old");
+        db().put(key(BAD), value(MARK));
+        db().compact();
+        Map.Entry<String, byte[]> file = marked(".table");
+        store.flip(file.getKey(), offsetOfMark(file.getValue()), 1);
+        store.reopen();
+
+        assertThat(count(Range.all())).isEqualTo(KEYS);
+        try (Cursor cursor = db().scan(Range.from(key(BAD)))) {
+            assertThat(cursor.next()).isTrue();
+            assertThatThrownBy(cursor::value).hasMessageContaining(file.getKey());
+        }
+        db().compact();
+        db().deleteRange(store.lostRanges().getFirst().range());
+        db().compact();
+        assertThat(store.unsoundFiles()).isEmpty();
     }
 
     @Test
@@ -408,7 +431,7 @@ public class LocalCorruptionTest {
     void open_corruptFileReplacedByAnIntactCopy_endsTheQuarantine() throws IOException {
         String file = corruptTableOverAllKeys();
         db().compact();
-        store.flip(file, offsetOfMark(marked(".table").getValue()) + MARK.length(), 1);
+        store.flip(file, offsetToCorrupt(marked(".table")), 1);
         store.reopen();
 
         db().compact();
@@ -441,7 +464,7 @@ public class LocalCorruptionTest {
 
     private String corruptMark(String... endings) throws IOException {
         Map.Entry<String, byte[]> file = marked(endings);
-        store.flip(file.getKey(), offsetOfMark(file.getValue()) + MARK.length(), 1);
+        store.flip(file.getKey(), offsetToCorrupt(file), 1);
         store.reopen();
         return file.getKey();
     }
@@ -470,6 +493,23 @@ public class LocalCorruptionTest {
             case "index" -> deletions - bytes.getLong(footer + INDEX_BYTES);
             default -> deletions;
         };
+    }
+
+    /**
+     * Returns an offset in the marked value or, in a table, in the checksum of its piece's keys.
+     */
+    private static long offsetToCorrupt(Map.Entry<String, byte[]> file) {
+        long mark = offsetOfMark(file.getValue());
+        int at = TableHeader.BYTES;
+        while (file.getKey().endsWith(".table")) {
+            PieceHeader piece =
+                    Objects.requireNonNull(PieceHeader.parse(file.getValue(), at, Long.MAX_VALUE));
+            if (at + piece.bytes() > mark) {
+                return at + piece.keysEnd();
+            }
+            at += piece.bytes();
+        }
+        return mark + MARK.length();
     }
 
     private static long offsetOfMark(byte[] file) {

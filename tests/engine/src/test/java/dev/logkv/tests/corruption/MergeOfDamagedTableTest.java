@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.table.TableFiles;
 import dev.logkv.engine.table.TableSeal;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;

@@ -8,7 +8,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.Repair;
 import dev.logkv.engine.base.fs.Directory;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.fs.CrashImage;
 import dev.logkv.testkit.fs.CrashOptions;

@@ -33,6 +33,7 @@ class RepairOfTablesTest {
 
     private static final int HEADER_BYTES = 64;
     private static final int FOOTER_BYTES = 256;
+    private static final int PADDING_BYTES_MAX = 63;
     private static final int FLIPS = 8;
 
     private static final Path ANYWHERE = Path.of("/anywhere");
@@ -166,7 +167,7 @@ class RepairOfTablesTest {
         return repaired.report().toRepair(ANYWHERE, ANYWHERE);
     }
 
-    /** Repair locates the index by its contents, so only range tombstones need the footer. */
+    /** Repair finds the pieces by their checksums, so only range tombstones need the footer. */
     @Test
     void footerLost_dataIsFound_alsoWithoutAManifest() throws IOException {
         for (DamagedStore store : withoutRangeDeletions()) {
@@ -192,9 +193,8 @@ class RepairOfTablesTest {
         }
     }
 
-    /** No checksum covers the blocks before the truncation, so the report has a doubt. */
     @Test
-    void fileCutBeforeItsIndex_givesWhatLiesBeforeThat_withADoubt() throws IOException {
+    void fileCutBeforeItsIndex_givesWhatLiesBeforeThat() throws IOException {
         for (DamagedStore store : withoutRangeDeletions()) {
             SortedMap<String, SortedMap<String, String>> whole = store.content();
             for (String name : tables(store)) {
@@ -203,48 +203,14 @@ class RepairOfTablesTest {
                 Repaired repaired =
                         store.repair(store.with(name, Arrays.copyOf(content, parts.locator())));
                 assertThat(repaired.content()).as(name).isEqualTo(whole);
-                assertThat(told(repaired).doubts())
-                        .singleElement()
-                        .asString()
-                        .contains(name, "cannot be detected");
+                assertThat(told(repaired).doubts()).isEmpty();
 
-                int end = random.nextInt(HEADER_BYTES, parts.locator());
+                int end = random.nextInt(HEADER_BYTES, parts.locator() - PADDING_BYTES_MAX);
                 Repaired less = store.repair(store.with(name, Arrays.copyOf(content, end)));
                 assertOnlyToldIsLost(store, less, name + " of length " + end);
                 assertThat(less.isComplete()).isFalse();
             }
         }
-    }
-
-    /**
-     * Repair keeps blocks whose checksums were truncated, but drops one that fails its checksum.
-     */
-    @Test
-    void fileCutWithinItsChecksums_damagedBlockBeforeThat_isLostAlone() throws IOException {
-        int cuts = 0;
-        for (DamagedStore store : withoutRangeDeletions()) {
-            for (String name : tables(store)) {
-                byte[] damaged = store.content(name).clone();
-                Parts parts = Parts.of(damaged);
-                ByteBuffer bytes = ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN);
-                int blocks = bytes.getInt(parts.footer() + 188);
-                int descriptors = parts.index() + 16 * blocks;
-                // The last value of the first block ends before its piece's checksum.
-                int payloadEnd = HEADER_BYTES + bytes.getInt(descriptors + 12) - Integer.BYTES;
-                damaged[payloadEnd - 1] ^= 1;
-                Repaired uncut = store.repair(store.with(name, damaged));
-                for (int described = 1; described < blocks; described++) {
-                    byte[] cut = Arrays.copyOf(damaged, descriptors + 20 * described + 7);
-                    Repaired repaired = store.repair(store.with(name, cut));
-                    assertThat(repaired.content())
-                            .as("%s, %s of %s blocks", name, described, blocks)
-                            .isEqualTo(uncut.content());
-                    assertThat(repaired.isComplete()).isFalse();
-                    cuts++;
-                }
-            }
-        }
-        assertThat(cuts).isPositive();
     }
 
     @Test

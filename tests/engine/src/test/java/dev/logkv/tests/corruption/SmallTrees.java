@@ -102,7 +102,7 @@ public final class SmallTrees {
     /** Returns a store with one Zstandard table, which has a dictionary. */
     static DamagedStore withDictionary() throws IOException {
         TreeShape shape = new TreeShape(64 << 10, 20, 1, 256);
-        WorkloadScript script = new WorkloadScript(8, 120);
+        WorkloadScript script = new WorkloadScript(8, 240);
         script.putRecords();
         script.add(new StoreAction.Compact());
         return DamagedStore.withTables(

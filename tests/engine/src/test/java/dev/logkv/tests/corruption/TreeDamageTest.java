@@ -7,7 +7,7 @@ import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.tests.corruption.DamagedStore.Opened;
 import dev.logkv.tests.corruption.DamagedStore.Outcome;

@@ -10,7 +10,7 @@ import dev.logkv.Verification;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.engine.log.SegmentFiles;
-import dev.logkv.engine.table.TableFiles;
+import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.SimulatedStore;
@@ -20,6 +20,8 @@ import dev.logkv.testkit.fs.FileOperation;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.corruption.DamagedStore.Opened;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -214,17 +216,22 @@ class VerifyTest {
     }
 
     @Test
-    void twoBlocksOfOneTableDamaged_tellsOfBoth() throws IOException {
+    void twoPartsOfOneTableDamaged_tellsOfBoth() throws IOException {
         DamagedStore store = SmallTrees.flushed();
         String name = store.filesThat(n -> TableFiles.number(n).isPresent()).firstKey();
         byte[] content = store.content(name).clone();
         content[70] ^= 1;
-        content[700] ^= 1;
+        int locatorOffsetInFooter = content.length - 256 + 136;
+        content[
+                        ByteBuffer.wrap(content)
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .getInt(locatorOffsetInFooter)] ^=
+                1;
 
         Verification found = store.verify(store.with(name, content));
 
         assertThat(found.problems()).hasSize(2).allMatch(problem -> problem.file().equals(name));
-        assertThat(found.problems().getFirst().offset()).isEqualTo(64);
+        assertThat(found.problems()).anyMatch(problem -> problem.offset() == 64);
     }
 
     /** The intact and the lost operations add up to the original count. */

@@ -3,7 +3,7 @@ package dev.logkv.tests.model;
 import dev.logkv.Compression;
 import dev.logkv.build.Budget;
 import dev.logkv.build.Effort;
-import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.table.format.Compressors;
 import dev.logkv.tests.support.Seeds;
 import java.util.Arrays;
 import java.util.List;

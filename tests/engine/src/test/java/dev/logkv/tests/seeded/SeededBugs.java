@@ -307,7 +307,7 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a table is not forced",
-                        "table/TableWriter.java",
+                        "table/write/TableWriter.java",
                         "if (isSynced) {",
                         "if (!isSynced) {",
                         "crash flushes"),
@@ -345,9 +345,9 @@ public final class SeededBugs {
                         "crash merges down the levels"),
                 SeededBug.of(
                         "checksums of pieces are not looked at",
-                        "table/Pieces.java",
-                        "if (actual != stored) {",
-                        "if (actual != stored && offset < 0) {",
+                        "table/piece/PieceLoader.java",
+                        "header == null || !matches(",
+                        "header == null || offset < 0 && !matches(",
                         "damage of tables"),
                 SeededBug.of(
                         "older runs are read before newer ones",
@@ -607,16 +607,16 @@ public final class SeededBugs {
     private static List<SeededBug> ofCompression() {
         return List.of(
                 SeededBug.of(
-                        "a compressed block is not checked against its checksum",
-                        "table/Blocks.java",
-                        "if (actual != expected) {",
-                        "if (actual != actual) {",
+                        "the values of a piece are not checked against their checksum",
+                        "table/piece/StoredPiece.java",
+                        "if (!matches(access) &&",
+                        "if (!matches(access) && offset() < 0 &&",
                         "damage of tables"),
                 SeededBug.of(
-                        "a get in a compressed table misses old versions in later blocks",
-                        "table/BlockLookup.java",
-                        "return found == Table.ABSENT ? findAfter(",
-                        "return found > Long.MAX_VALUE - 1 ? findAfter(",
+                        "a get in a compressed table misses old versions in later pieces",
+                        "table/PointLookup.java",
+                        "if (found != Piece.CONTINUED) {",
+                        "if (found != Long.MAX_VALUE) {",
                         "compressed"));
     }
 }

@@ -287,13 +287,14 @@ class ColdReadsTest {
     }
 
     @Test
-    void get_zstandardTableThatFits_isDecompressedOnceWithinTheBudget() {
+    void get_zstandardTableThatFits_isCachedWithinTheBudget() {
         disk.memory(Long.MAX_VALUE);
         Resources small = Resources.own(2 << 20);
         Options options = Options.builder().compression(Compression.ZSTD).resources(small).build();
         try (LogKV db = fill(disk.open(directory, options), KEYS, SMALL)) {
             db.get(key(1));
             db.get(key(2));
+            db.get(key(3));
             assertThat(db.stats().cache().hits()).isPositive();
             SplittableRandom random = new SplittableRandom(1);
             for (int i = 0; i < 20_000; i++) {

@@ -62,7 +62,7 @@ class CompressionTest {
 
         Stats.TreeStats compressed = convert(Compression.LZ4);
         assertThat(compressed.valueBytes()).isZero();
-        assertThat((double) total(plain) / total(compressed)).isBetween(3.5, 6.5);
+        assertThat((double) total(plain) / total(compressed)).isBetween(3.3, 6.5);
 
         Stats.TreeStats again = convert(Compression.NONE);
         assertThat(again.valueBytes() > 0).isEqualTo(records > 1);

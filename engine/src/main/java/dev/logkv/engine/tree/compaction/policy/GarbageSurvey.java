@@ -227,7 +227,7 @@ public final class GarbageSurvey {
                 Math.min(
                         nextExpiry(sample, subject.nowMillis()),
                         expires && lastExpiry > subject.nowMillis() ? lastExpiry : Garbage.NEVER);
-        return sample.size() + CHECKS_PER_BLOCK * drawn.blocksRead();
+        return sample.size() + CHECKS_PER_BLOCK * drawn.piecesRead();
     }
 
     private Garbage result(Subject subject, Liveness liveness, boolean isCurrent) {

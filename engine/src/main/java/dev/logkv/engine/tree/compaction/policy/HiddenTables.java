@@ -3,7 +3,7 @@ package dev.logkv.engine.tree.compaction.policy;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.table.Table;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.tree.compaction.Plan.TableOfRun;
 import dev.logkv.engine.tree.compaction.RunLookup;
 import dev.logkv.engine.tree.compaction.Stripes;

@@ -12,7 +12,7 @@ import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.serving.Leader;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
 import dev.logkv.engine.tree.version.TableMeta;

@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.IntUnaryOperator;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Test;
@@ -70,23 +69,6 @@ class Lz4DifferentialTest {
         check(withMatches(1 << 20));
         for (int i = Effort.of(100, 2_000); i > 0; i--) {
             check(withMatches(random.nextInt(1, 2 << random.nextInt(18))));
-        }
-    }
-
-    @Test
-    void decompressOnDemand_inRandomSteps_givesAValidPrefixEachTime() {
-        for (int i = 0; i < 100; i++) {
-            byte[] source = withMatches(random.nextInt(1, 5_000));
-            byte[] block = compress(source);
-            byte[] target = noise(source.length);
-            IntUnaryOperator steps =
-                    codec.decompressOnDemand(block, block.length, target, source.length);
-            for (int done = 0; done < source.length; ) {
-                int wanted = Math.min(source.length, done + random.nextInt(1, 300));
-                done = steps.applyAsInt(wanted);
-                assertThat(done).isBetween(wanted, source.length);
-                assertThat(Arrays.mismatch(target, 0, done, source, 0, done)).isEqualTo(-1);
-            }
         }
     }
 

@@ -7,12 +7,12 @@ import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.base.fs.Directory;
-import dev.logkv.engine.table.Compressors;
 import dev.logkv.engine.table.Table;
 import dev.logkv.engine.table.TableCursor;
-import dev.logkv.engine.table.TableProperties;
-import dev.logkv.engine.table.TableSettings;
-import dev.logkv.engine.table.TableWriter;
+import dev.logkv.engine.table.format.Compressors;
+import dev.logkv.engine.table.format.TableProperties;
+import dev.logkv.engine.table.write.TableSettings;
+import dev.logkv.engine.table.write.TableWriter;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -69,7 +69,7 @@ class Lz4TableTest {
     private TableProperties write(long number) throws IOException {
         TableSettings settings =
                 new TableSettings(
-                        STORE_ID, SEED, TableSettings.BLOCK_BYTES, Compressors.of(Compression.LZ4));
+                        STORE_ID, SEED, TableSettings.BATCH_BYTES, Compressors.of(Compression.LZ4));
         MemorySegment bytes = arena.allocate(1_000);
         byte[] encoded = new byte[200];
         Operation operation = new Operation();
@@ -97,11 +97,6 @@ class Lz4TableTest {
     }
 
     private static String value(Operation operation) {
-        byte[] value =
-                operation
-                        .bytes()
-                        .asSlice(operation.valueOffset(), operation.valueBytes())
-                        .toArray(ValueLayout.JAVA_BYTE);
-        return new String(value, StandardCharsets.UTF_8);
+        return new String(operation.copyOfValue(), StandardCharsets.UTF_8);
     }
 }

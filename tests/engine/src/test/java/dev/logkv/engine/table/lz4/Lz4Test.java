@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.Compression;
 import dev.logkv.engine.base.compression.BlockCompressor;
-import dev.logkv.engine.table.Compressors;
+import dev.logkv.engine.table.format.Compressors;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;

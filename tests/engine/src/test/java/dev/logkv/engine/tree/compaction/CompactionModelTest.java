@@ -10,7 +10,7 @@ import dev.logkv.build.Budget;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.base.entry.RangeDeletion;
-import dev.logkv.engine.table.TableProperties;
+import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.tree.compaction.policy.PickerInput;
 import dev.logkv.engine.tree.version.TableMeta;
 import dev.logkv.engine.tree.version.Version;
@@ -192,7 +192,8 @@ final class CompactionModelTest {
 
         private void delete(TableMeta table) {
             try {
-                tree.directory.delete(dev.logkv.engine.table.TableFiles.name(table.number()));
+                tree.directory.delete(
+                        dev.logkv.engine.table.format.TableFiles.name(table.number()));
             } catch (IOException failure) {
                 throw new java.io.UncheckedIOException(failure);
             }

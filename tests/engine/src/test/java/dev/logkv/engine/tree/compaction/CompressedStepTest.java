@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.entry.BucketKey;
-import dev.logkv.engine.table.TableSettings;
 import dev.logkv.engine.table.ZeroRuns;
+import dev.logkv.engine.table.write.TableSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -32,11 +32,7 @@ public record Written(BucketKey place, long sequence, byte kind, byte[] value, l
 
     /** Copies the current operation of a cursor. */
     static Written of(Operation operation, long sequence) {
-        byte[] value =
-                operation
-                        .bytes()
-                        .asSlice(operation.valueOffset(), operation.valueBytes())
-                        .toArray(ValueLayout.JAVA_BYTE);
+        byte[] value = operation.copyOfValue();
         return new Written(
                 BucketKey.of(operation),
                 sequence,
