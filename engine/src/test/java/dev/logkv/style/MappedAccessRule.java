@@ -28,10 +28,6 @@ final class MappedAccessRule {
                     "DiskFile.java",
                             Map.of("asByteBuffer", "for the channel: the kernel says EFAULT"),
                     "FileOutput.java", Map.of("asByteBuffer", "own buffer", "fill", "own buffer"),
-                    "GrowingMemory.java", Map.of("asByteBuffer", "own buffer"),
-                    "BlockSearch.java", Map.of("asByteBuffer", "an array"),
-                    "StoredBlock.java", Map.of("mismatch", "a decompressed block is an array"),
-                    "TableTail.java", Map.of("fill", "buffer of the output"),
                     "ValueSegmentWriter.java", Map.of("fill", "buffer of the output"),
                     "SegmentHeader.java", Map.of("fill", "an array"));
 

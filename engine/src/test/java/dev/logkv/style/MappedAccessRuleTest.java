@@ -54,9 +54,9 @@ class MappedAccessRuleTest {
     void callOnMemoryOfItsOwn_isAllowedInThatFileOnly() {
         String statement = "bytes.fill((byte) 0);";
 
-        assertThat(violations("TableTail.java", statement)).isEmpty();
+        assertThat(violations("SegmentHeader.java", statement)).isEmpty();
         assertThat(violations("Table.java", statement)).hasSize(1);
-        assertThat(violations("TableTail.java", "bytes.mismatch(zeros);")).hasSize(1);
+        assertThat(violations("SegmentHeader.java", "bytes.mismatch(zeros);")).hasSize(1);
     }
 
     private static List<String> violations(String file, String statement) {

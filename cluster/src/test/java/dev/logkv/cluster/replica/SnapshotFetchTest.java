@@ -8,6 +8,8 @@ import dev.logkv.LogKV;
 import dev.logkv.cluster.base.NodeClock;
 import dev.logkv.cluster.node.TestCluster;
 import dev.logkv.cluster.node.TestNode;
+import dev.logkv.cluster.raft.PeerNetwork;
+import dev.logkv.cluster.raft.Peers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,29 @@ class SnapshotFetchTest {
             for (Path table : tables(target)) {
                 assertThat(Files.getLastModifiedTime(table)).isNotEqualTo(MARK);
             }
+        }
+    }
+
+    @Test
+    void request_ofANodeWithAnOlderTableFormat_isToldToUpgrade() throws IOException {
+        try (var cluster = new TestCluster(root.resolve("nodes"), 1)) {
+            Peers peers = cluster.put(0, "first", "1").peers();
+            var request =
+                    peers.request()
+                            .putInt(0)
+                            .putString(peers.self().id())
+                            .putAddress(peers.self().address())
+                            .putBoolean(true)
+                            .putLong(0)
+                            .putInt(SnapshotFetch.TABLE_FORMAT - 1);
+
+            assertThatThrownBy(() ->
+                            peers.network()
+                                    .call(
+                                            peers.self().address().forNodes(),
+                                            PeerNetwork.Method.OPEN_SNAPSHOT,
+                                            request))
+                    .hasMessageContaining("upgrade this node first");
         }
     }
 

@@ -95,8 +95,8 @@ public final class CorruptTable {
         try {
             return Optional.of(
                     RangeDeletions.of(
-                            DeletionsSection.readCorrected(
-                                    table.bytes(), table.footer(), table.name())));
+                            DeletionsSection.read(
+                                    table.bytes(), table.footer(), table.name(), true)));
         } catch (LogKVException.Corruption ignored) {
             return Optional.ofNullable(table.verifiedDeletions());
         }

@@ -26,6 +26,8 @@ final class IntactPieces {
     /** Receives the entries of the pieces that match their checksums. */
     interface Visitor {
         /**
+         * Receives the entry that a cursor is at.
+         *
          * @param entry the entry's number in its piece
          * @param isNewest whether the previous entry had another key
          * @throws LogKVException.Corruption to have the piece count as lost
@@ -44,6 +46,8 @@ final class IntactPieces {
     private long lastSequence;
 
     /**
+     * Reads the pieces.
+     *
      * @param losesUnreadable whether a piece with an unreadable page counts as lost, instead of
      *     failing
      * @throws LogKVException.Corruption if the index is corrupt

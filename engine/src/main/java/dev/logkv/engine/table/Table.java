@@ -252,8 +252,11 @@ public final class Table {
     public RangeDeletions rangeDeletions() {
         RangeDeletions known = deletions;
         if (known == null) {
-            file.load(footer.deletionsOffset(), footer.deletionsBytes());
-            known = MappedReads.settled(this::readDeletions);
+            file.load(footer.deletions().offset(), footer.deletions().bytes());
+            known =
+                    footer.deletions().bytes() == 0
+                            ? RangeDeletions.NONE
+                            : RangeDeletions.of(DeletionsSection.read(bytes, footer, name, false));
             deletions = known;
         }
         return known;
@@ -262,13 +265,6 @@ public final class Table {
     /** Returns the copy of the range deletions that was verified earlier, or null. */
     @Nullable RangeDeletions verifiedDeletions() {
         return deletions;
-    }
-
-    private RangeDeletions readDeletions() {
-        if (footer.deletionsBytes() == 0) {
-            return RangeDeletions.NONE;
-        }
-        return RangeDeletions.of(DeletionsSection.read(bytes, footer, name));
     }
 
     /**

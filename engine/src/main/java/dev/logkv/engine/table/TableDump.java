@@ -88,10 +88,10 @@ public final class TableDump {
                 LongStream.range(0, footer.locatorLines())
                         .map(table.body().locator()::usedSlots)
                         .sum());
-        out.line("%,12d  index, %,d bytes", footer.indexOffset(), footer.indexBytes());
+        out.line("%,12d  index, %,d bytes", footer.index().offset(), footer.index().bytes());
         out.line(
                 "%,12d  range deletions, %,d bytes",
-                footer.deletionsOffset(), footer.deletionsBytes());
+                footer.deletions().offset(), footer.deletions().bytes());
         for (RangeDeletion deletion : table.rangeDeletions().all()) {
             out.line(
                     "              %,d: delete from %s to %s",
@@ -99,8 +99,8 @@ public final class TableDump {
                     OperationText.of(deletion.from()),
                     OperationText.of(deletion.to()));
         }
-        out.line("%,12d  bounds, %,d bytes", footer.boundsOffset(), footer.boundsBytes());
-        out.line("%,12d  footer, %,d bytes", footer.offset(), TableFooter.BYTES);
+        out.line("%,12d  bounds, %,d bytes", footer.bounds().offset(), footer.bounds().bytes());
+        out.line("%,12d  footer, %,d bytes", footer.bounds().end(), TableFooter.BYTES);
     }
 
     private void properties(TableProperties properties) throws IOException {

@@ -116,7 +116,7 @@ final class TableInspection {
                 table.name(),
                 footer,
                 table.body().reader(),
-                problem -> report(TableSalvage.harmless(problem)));
+                problem -> report(Loss.harmless(problem)));
         var pieces =
                 new IntactPieces(
                         table.body()::reader,
@@ -203,7 +203,7 @@ final class TableInspection {
                         : tally.finish(first, last, deletions, footer.properties().fileBytes());
         if (!footer.properties().equals(found) || keys != footer.keys()) {
             throw corruption(
-                    footer.offset(),
+                    footer.bounds().end(),
                     "the footer records %s, %s keys; the table contains %s, %s keys"
                             .formatted(footer.properties(), footer.keys(), found, keys));
         }

@@ -81,7 +81,11 @@ public final class TableSalvage implements EntryCursor {
                         footer);
         RebuiltIndex rebuilt =
                 TableSums.rebuildIfCorrupt(
-                        bytes, name, footer, body, problem -> losses.accept(harmless(problem)));
+                        bytes,
+                        name,
+                        footer,
+                        body,
+                        problem -> losses.accept(Loss.harmless(problem)));
         this.vouchedFor = rebuilt == null || rebuilt.hasStoredChecksums();
         this.deletions = wholeDeletions();
         var pieces =
@@ -159,7 +163,7 @@ public final class TableSalvage implements EntryCursor {
             throw problem;
         }
         found.forEach(losses);
-        losses.accept(harmless(problem));
+        losses.accept(Loss.harmless(problem));
         return salvage;
     }
 
@@ -179,11 +183,6 @@ public final class TableSalvage implements EntryCursor {
                         known.last());
     }
 
-    /** Returns the report of corruption that by itself loses no operation. */
-    static Loss harmless(LogKVException.Corruption problem) {
-        return Loss.anywhere(problem.file(), problem.offset(), problem.problem(), 0);
-    }
-
     /** Returns whether the file starts with the header of this table, and reports a loss if not. */
     private static boolean checkHeader(
             MemorySegment bytes, String name, long number, UUID storeId, Consumer<Loss> losses) {
@@ -194,7 +193,7 @@ public final class TableSalvage implements EntryCursor {
             }
             losses.accept(Loss.anywhere(name, 0, "its header belongs to store " + found, 0));
         } catch (LogKVException.Corruption problem) {
-            losses.accept(harmless(problem));
+            losses.accept(Loss.harmless(problem));
         }
         return false;
     }
@@ -208,7 +207,7 @@ public final class TableSalvage implements EntryCursor {
                         bytes.byteSize(),
                         "its range deletions cannot be found without its footer");
             }
-            return DeletionsSection.read(bytes, footer, name);
+            return DeletionsSection.read(bytes, footer, name, false);
         } catch (LogKVException.Corruption problem) {
             losses.accept(
                     new Loss(

@@ -85,14 +85,16 @@ public final class TableSampler {
     /** Returns the bytes of a table's file that its range tombstones take. */
     public static long rangeDeletionBytes(Table table) {
         TableProperties properties = table.properties();
-        return properties.entries() == 0 ? properties.fileBytes() : table.footer().deletionsBytes();
+        return properties.entries() == 0
+                ? properties.fileBytes()
+                : table.footer().deletions().bytes();
     }
 
     private List<SampledEntry> ofFile(int count) {
         int last = index.pieces() - 1;
         long start = index.offset(0);
         double storedBytes = index.offset(last) + index.storedBytes(last) - start;
-        long weight = (footer.properties().fileBytes() - footer.deletionsBytes()) / count;
+        long weight = (footer.properties().fileBytes() - footer.deletions().bytes()) / count;
         Strata offsets = new Strata(storedBytes / count, random);
         List<SampledEntry> sample = new ArrayList<>();
         while (offsets.next() < storedBytes) {

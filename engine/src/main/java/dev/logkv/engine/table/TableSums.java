@@ -50,7 +50,7 @@ final class TableSums {
                 problem -> {
                     throw problem;
                 });
-        DeletionsSection.read(file, table.footer(), table.name());
+        DeletionsSection.read(file, table.footer(), table.name(), false);
         TableHeader.check(file, table.name(), table.number());
         TableFooter.read(file, table.name(), table.storeId(), table.number());
     }
@@ -75,7 +75,7 @@ final class TableSums {
                     || bytes > footer.locatorOffset() - offset) {
                 throw new LogKVException.Corruption(
                         name,
-                        footer.indexOffset(),
+                        footer.index().offset(),
                         "the index has an invalid entry for piece " + piece);
             }
             try {

@@ -170,9 +170,10 @@ final class BlockCache {
 
     /**
      * Counts a miss, and returns whether the entry is read often enough to be admitted. Until the
-     * cache is full, an admission evicts nothing, so a second miss is then enough.
+     * cache is full, an admission evicts nothing, so the misses may then be far apart, and two
+     * costly ones are enough.
      */
-    boolean admits(long file, long offset, int bytes) {
+    boolean admits(long file, long offset, int bytes, boolean isCostly) {
         if (bytes > entryBytesMax()) {
             return false;
         }
@@ -186,7 +187,7 @@ final class BlockCache {
         long hash = hash(file, offset);
         return isFull()
                 ? known.isHot(hash, bytes, HOT_MISSES, capacityBytes() / 2)
-                : known.isHot(hash, bytes, 2, Long.MAX_VALUE);
+                : known.isHot(hash, bytes, isCostly ? 2 : HOT_MISSES, Long.MAX_VALUE);
     }
 
     /** Returns an entry, or null. */

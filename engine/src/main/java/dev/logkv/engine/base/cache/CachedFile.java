@@ -160,7 +160,9 @@ public final class CachedFile {
                     return bytes;
                 };
         if (isPrefetch) {
-            throw new Miss(read::get);
+            throw new Miss(() -> {
+                var _ = read.get();
+            });
         }
         return read.get();
     }
@@ -184,14 +186,14 @@ public final class CachedFile {
     }
 
     /** Counts a miss of {@link #decoded}, and returns whether to {@link #keep} that part. */
-    public boolean admits(long offset, int bytes) {
+    public boolean admits(long offset, int bytes, boolean isCostly) {
         if (residency == null) {
             return false;
         }
         if (!residency.isScarce()) { // otherwise, the read of the stored bytes has counted
             residency.shared().countMiss();
         }
-        return residency.shared().blocks().admits(id, offset, bytes);
+        return residency.shared().blocks().admits(id, offset, bytes, isCostly);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.logkv.engine.base.entry;
 
+import dev.logkv.LogKVException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ public record Loss(
     /** Returns a loss that may affect any key. */
     public static Loss anywhere(String file, long offset, String problem, long operations) {
         return new Loss(file, offset, problem, operations, null, null);
+    }
+
+    /** Returns the report of corruption that by itself loses no operation. */
+    public static Loss harmless(LogKVException.Corruption problem) {
+        return anywhere(problem.file(), problem.offset(), problem.problem(), 0);
     }
 
     /** Combines this loss with another one caused by the same corruption. */

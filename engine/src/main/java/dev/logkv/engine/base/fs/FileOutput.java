@@ -127,6 +127,10 @@ public final class FileOutput implements AutoCloseable {
         }
     }
 
+    public void append(byte[] source) throws IOException {
+        append(source, 0, source.length);
+    }
+
     /** Appends a part of an array. */
     public void append(byte[] source, int from, int length) throws IOException {
         for (int done = 0; done < length; ) {

@@ -1,67 +1,75 @@
 package dev.logkv.engine.table.format;
 
-import dev.logkv.LogKVException;
-import dev.logkv.engine.base.encoding.Bytes;
-import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.entry.BucketKey;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.util.Locale;
+import dev.logkv.engine.base.entry.ValueReference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the key bounds in a table file: those of the entire table and those of its range
- * tombstones.
+ * The section with the key bounds of a table, and its references to the value log.
  *
  * <pre>
- * place   := bucket u32, keyBytes u32, key
- * bounds  := first place, last place
+ * bounds    := first place, last place, reference*
+ * place     := bucket u32, key bytes u32, key
+ * reference := segment u64, count u64, bytes u64      ordered by segment
  * </pre>
  */
-public final class Bounds {
+public record Bounds(BucketKey first, BucketKey last, List<ValueReference> references) {
 
-    /** Size of an encoded bound without its key. */
-    public static final int HEADER_BYTES = 8;
-
-    private static final int KEY_BYTES = 4;
-
-    private Bounds() {}
-
-    /** Returns the encoded size of a bound. */
-    public static int bytes(BucketKey place) {
-        return HEADER_BYTES + place.key().length;
+    /** Returns the bounds of a table, or if it is null, the widest possible ones. */
+    static Bounds of(@Nullable TableProperties known) {
+        return known == null
+                ? new Bounds(BucketKey.startOf(0), BucketKey.startOf(Integer.MAX_VALUE), List.of())
+                : new Bounds(known.first(), known.last(), known.references());
     }
 
-    /** Writes a bound and returns the offset after it. */
-    public static long write(MemorySegment bytes, long offset, BucketKey place) {
-        byte[] key = place.key();
-        bytes.set(Layouts.U32, offset, place.bucket());
-        bytes.set(Layouts.U32, offset + KEY_BYTES, key.length);
-        MemorySegment.copy(key, 0, bytes, ValueLayout.JAVA_BYTE, offset + HEADER_BYTES, key.length);
-        return offset + HEADER_BYTES + key.length;
+    public byte[] encode() {
+        ByteBuffer bytes =
+                allocate(bytes(first) + bytes(last) + references.size() * 3 * Long.BYTES);
+        put(put(bytes, first), last);
+        references.forEach(
+                each -> bytes.putLong(each.segment()).putLong(each.count()).putLong(each.bytes()));
+        return bytes.array();
     }
 
-    /**
-     * Reads a bound from bytes whose checksum, but not structure, has been verified.
-     *
-     * @param end the offset at or before which the bound must end
-     * @throws LogKVException.Corruption if it extends past {@code end}
-     */
-    public static BucketKey read(MemorySegment bytes, long offset, long end, String name) {
-        if (end - offset < HEADER_BYTES) {
-            throw new LogKVException.Corruption(name, offset, "a key bound is truncated");
+    /** Decodes the section; see {@link Section#decode}. */
+    static Bounds decode(ByteBuffer bytes) {
+        BucketKey first = place(bytes);
+        BucketKey last = place(bytes);
+        List<ValueReference> references = new ArrayList<>();
+        for (long previous = 0; bytes.hasRemaining(); previous = references.getLast().segment()) {
+            var reference = new ValueReference(bytes.getLong(), bytes.getLong(), bytes.getLong());
+            if (reference.segment() <= previous || reference.count() < 1 || reference.bytes() < 0) {
+                throw new IllegalArgumentException();
+            }
+            references.add(reference);
         }
-        int bucket = bytes.get(Layouts.U32, offset);
-        int keyBytes = bytes.get(Layouts.U32, offset + KEY_BYTES);
-        if (bucket < 0 || keyBytes < 0 || keyBytes > end - offset - HEADER_BYTES) {
-            throw new LogKVException.Corruption(
-                    name,
-                    offset,
-                    String.format(
-                            Locale.ROOT,
-                            "invalid key bound: bucket %d, key of %,d bytes",
-                            bucket,
-                            keyBytes));
+        return new Bounds(first, last, references);
+    }
+
+    static ByteBuffer allocate(int bytes) {
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    static int bytes(BucketKey place) {
+        return 2 * Integer.BYTES + place.key().length;
+    }
+
+    static ByteBuffer put(ByteBuffer bytes, BucketKey place) {
+        return bytes.putInt(place.bucket()).putInt(place.key().length).put(place.key());
+    }
+
+    static BucketKey place(ByteBuffer bytes) {
+        int bucket = bytes.getInt();
+        int keyBytes = bytes.getInt();
+        if (bucket < 0 || keyBytes < 0 || keyBytes > bytes.remaining()) {
+            throw new IllegalArgumentException();
         }
-        return new BucketKey(bucket, Bytes.copy(bytes, offset + HEADER_BYTES, keyBytes));
+        byte[] key = new byte[keyBytes];
+        bytes.get(key);
+        return new BucketKey(bucket, key);
     }
 }

@@ -60,8 +60,8 @@ public final class DictionarySection {
                         .putInt(StoredChecksum.of(content))
                         .put(content)
                         .array();
-        output.append(copy, 0, copy.length);
-        output.append(copy, 0, copy.length);
+        output.append(copy);
+        output.append(copy);
     }
 
     /** Returns how many bytes {@link #read} accesses if the first copy is intact. */

@@ -1,7 +1,6 @@
 package dev.logkv.engine.table.format;
 
 import dev.logkv.engine.base.encoding.Envelope;
-import dev.logkv.engine.base.encoding.Layouts;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 
@@ -28,11 +27,18 @@ public final class TableHeader {
 
     private TableHeader() {}
 
-    /** Writes a header at the start of a zeroed buffer. */
-    public static void write(MemorySegment bytes, UUID storeId, long number, byte compression) {
-        Envelope.write(bytes, Envelope.KIND_TABLE, VERSION, BYTES, storeId, number);
-        bytes.set(Layouts.U8, COMPRESSION, compression);
-        Envelope.seal(bytes, BYTES);
+    public static byte[] encode(UUID storeId, long number, byte compression) {
+        byte[] header = new byte[BYTES];
+        header[COMPRESSION] = compression;
+        Envelope.write(
+                MemorySegment.ofArray(header),
+                Envelope.KIND_TABLE,
+                VERSION,
+                BYTES,
+                storeId,
+                number);
+        Envelope.seal(MemorySegment.ofArray(header), BYTES);
+        return header;
     }
 
     /**

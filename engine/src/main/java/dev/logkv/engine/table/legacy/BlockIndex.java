@@ -38,14 +38,14 @@ final class BlockIndex {
         this.footer = footer;
         layout = IndexLayout.of(footer);
         blocks = footer.pieces();
-        bytes = loader.mapping().asSlice(footer.indexOffset(), footer.indexBytes());
+        bytes = loader.mapping().asSlice(footer.index().offset(), footer.index().bytes());
         separators = pageChecksum(BlockLocator.pages(footer.locatorLines()));
         long size = bytes.byteSize();
         sums =
                 new PieceSums(
                         bytes, 0, size, GRANULE_BITS, new int[(int) (size >> GRANULE_BITS) + 1], 0);
         loader.beginBulk();
-        if (!sums.record(actual -> actual == footer.indexChecksum()) || separators > size) {
+        if (!sums.record(actual -> actual == footer.index().checksum()) || separators > size) {
             footer.index().check(loader.mapping(), loader.name());
             throw corruption("the index is malformed");
         }
@@ -62,7 +62,7 @@ final class BlockIndex {
 
     /** Loads a range and verifies it if asked to. Returns its offset. */
     private long use(long at, int count, boolean verifies) {
-        loader.prepare(footer.indexOffset() + at, count, Access.INDEX);
+        loader.prepare(footer.index().offset() + at, count, Access.INDEX);
         if (verifies && !sums.matches(at, at + count)) {
             throw corruption("checksum mismatch in the index");
         }
@@ -130,6 +130,6 @@ final class BlockIndex {
 
     private LogKVException.Corruption corruption(String problem) {
         MappedReads.settle(); // otherwise a read error would look like corruption
-        return new LogKVException.Corruption(loader.name(), footer.indexOffset(), problem);
+        return new LogKVException.Corruption(loader.name(), footer.index().offset(), problem);
     }
 }

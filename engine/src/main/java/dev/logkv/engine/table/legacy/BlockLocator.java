@@ -50,23 +50,23 @@ final class BlockLocator implements Locator {
     /** Returns a page of the locator of any of the versions 1 to 4. */
     static Section page(TableFooter footer, BlockIndex index, long page) {
         long offset = footer.locatorOffset() + page * PAGE_BYTES;
-        long bytes = Math.min(PAGE_BYTES, footer.indexOffset() - offset);
+        long bytes = Math.min(PAGE_BYTES, footer.index().offset() - offset);
         return new Section("locator", offset, bytes, index.checksumOfPage(page));
     }
 
     @Override
     public long probe(long hash, int passed) {
         long lines = footer.locatorLines();
-        long tagMask = (1L << slotBytes * Byte.SIZE - 1 - blockBits - offsetBits) - 1;
+        long tagMask = (1L << (slotBytes * Byte.SIZE - 1 - blockBits - offsetBits)) - 1;
         long line = LocatorLines.home(hash, lines);
         int matches = 0;
         for (long visited = 0; visited < lines; visited++) {
             long[] slots = slots(line);
             for (long slot : slots) {
                 if (slot != 0
-                        && ((slot >>> blockBits + offsetBits ^ hash) & tagMask) == 0
+                        && (((slot >>> (blockBits + offsetBits)) ^ hash) & tagMask) == 0
                         && matches++ == passed) {
-                    return (slot >>> offsetBits & (1L << blockBits) - 1) - 1;
+                    return ((slot >>> offsetBits) & ((1L << blockBits) - 1)) - 1;
                 }
             }
             if (slots[slots.length - 1] >= 0) { // the overflow bit is the sign of the last slot

@@ -93,7 +93,7 @@ final class BlockSearch {
                     if (!block.isPlausible(footer.locatorOffset())) {
                         throw new LogKVException.Corruption(
                                 loader.name(),
-                                footer.indexOffset(),
+                                footer.index().offset(),
                                 "the index has an invalid entry for a block");
                     }
                     return decoderOf(block).read(block, access);
@@ -119,8 +119,9 @@ final class BlockSearch {
      * Returns the descriptors where the footer says, after correcting a flipped bit of the index.
      */
     private List<Block> indexed() {
-        byte[] copy = file.asSlice(footer.indexOffset(), footer.indexBytes()).toArray(Layouts.U8);
-        var _ = FlippedBit.correct(copy, footer.indexChecksum());
+        byte[] copy =
+                file.asSlice(footer.index().offset(), footer.index().bytes()).toArray(Layouts.U8);
+        var _ = FlippedBit.correct(copy, footer.index().checksum());
         int blocks = footer.pieces();
         List<Block> found = new ArrayList<>();
         for (int i = 0; i < blocks && layout.descriptor(i + 1, blocks) <= copy.length; i++) {

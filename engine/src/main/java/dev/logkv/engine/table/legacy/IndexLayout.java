@@ -53,11 +53,11 @@ record IndexLayout(boolean isCompact, byte compressor) {
         long rest = Segments.u64(bytes, at + 12);
         int unpacked = (int) (word >>> DATA_BYTES_SHIFT);
         return new Block(
-                word & (1L << ENTRIES_SHIFT) - 1,
+                word & ((1L << ENTRIES_SHIFT) - 1),
                 (int) rest,
                 unpacked == 0 ? (int) rest : unpacked,
                 (int) (rest >>> 32),
-                (int) (word >>> ENTRIES_SHIFT) & (1 << DATA_BYTES_SHIFT - ENTRIES_SHIFT) - 1,
+                (int) (word >>> ENTRIES_SHIFT) & ((1 << (DATA_BYTES_SHIFT - ENTRIES_SHIFT)) - 1),
                 unpacked == 0 ? 0 : compressor);
     }
 

@@ -59,12 +59,12 @@ public final class CurrentBody implements TableBody {
         List<Section> sections = new ArrayList<>();
         long offset = TableHeader.BYTES;
         for (int left = footer.sections(); left > 0; left--) {
-            long at = footer.deletionsOffset() - (long) left * Section.STORED_BYTES;
+            long at = footer.deletions().offset() - (long) left * Section.STORED_BYTES;
             loader.prepare(at, Section.STORED_BYTES, Access.INDEX);
             long bytes = loader.mapping().get(Layouts.U64, at);
-            if (bytes < 0 || bytes > footer.indexOffset() - offset) {
+            if (bytes < 0 || bytes > footer.index().offset() - offset) {
                 throw new LogKVException.Corruption(
-                        loader.name(), footer.indexOffset(), "the index has an invalid section");
+                        loader.name(), footer.index().offset(), "the index has an invalid section");
             }
             int checksum = loader.mapping().get(Layouts.U32, at + Long.BYTES);
             sections.add(new Section(left == 1 ? "locator" : "data", offset, bytes, checksum));

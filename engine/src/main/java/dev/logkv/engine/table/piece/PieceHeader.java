@@ -69,7 +69,11 @@ public record PieceHeader(
             at += Varint.bytesAt(bytes, at);
         }
         long length =
-                at - start + keysBytes + valuesBytes + (valuesBytes == 0 ? 1 : 2) * CHECKSUM_BYTES;
+                at
+                        - start
+                        + keysBytes
+                        + valuesBytes
+                        + (valuesBytes == 0 ? 1L : 2L) * CHECKSUM_BYTES;
         return length > Math.min(bytesMax, LogKV.BATCH_BYTES_MAX)
                         || ((flags & KEYS_COMPRESSED) != 0 && plainKeysBytes > COMPRESSED_BYTES_MAX)
                 ? null

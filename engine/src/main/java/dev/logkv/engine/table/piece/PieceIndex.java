@@ -69,12 +69,12 @@ public final class PieceIndex implements PieceReader {
             int slot =
                     place != null
                             ? Math.max(0, node.countBefore(place) - 1)
-                            : wanted >>> below * FAN_OUT_BITS & SLOT_MASK;
+                            : (wanted >>> (below * FAN_OUT_BITS)) & SLOT_MASK;
             number = number << FAN_OUT_BITS | slot;
             node.require(
                     slot < node.entries()
                             && slot <= SLOT_MASK
-                            && (long) number << (below + 1) * FAN_OUT_BITS < pieces);
+                            && (long) number << ((below + 1) * FAN_OUT_BITS) < pieces);
             PieceKeys child = kept == null ? null : kept[slot];
             if (child == null) {
                 child =

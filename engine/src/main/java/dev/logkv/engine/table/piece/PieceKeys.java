@@ -33,12 +33,6 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     private static final long EACH_PAIR = 0x0001000100010001L;
     private static final long LOW_HALVES = 0x0f0f0f0f0f0f0f0fL;
 
-    private static final long DESCRIBING_WIDTHS =
-            (1L << Column.BUCKET * Byte.SIZE
-                            | 1L << Column.KIND * Byte.SIZE
-                            | 1L << Column.EXPIRY * Byte.SIZE)
-                    * WIDTH_MASK;
-
     /** Multiplying by this replaces each byte of a word by the sum of the lower ones. */
     private static final long SUMS = 0x0101010101010100L;
 
@@ -56,6 +50,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     private final long valueLengths;
     private final long savedLengths;
 
+    private final boolean isUniform;
     private final int columns;
     private final int suffixes;
     private final int end;
@@ -93,6 +88,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         if (suffixes > to) {
             throw malformed(file, offset);
         }
+        isUniform = (width(Column.BUCKET) | width(Column.KIND) | width(Column.EXPIRY)) == 0;
         sharedLengths = lengths(Column.SHARED_BYTES);
         keyLengths = lengths(Column.KEY_BYTES);
         valueLengths = lengths(Column.VALUE_BYTES);
@@ -131,7 +127,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     }
 
     private static int byteOf(long word, int column) {
-        return (int) (word >>> column * Byte.SIZE) & 0xff;
+        return (int) (word >>> (column * Byte.SIZE)) & 0xff;
     }
 
     /**
@@ -139,7 +135,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
      * nothing.
      */
     private static long mask(int width) {
-        return ~(-1L << 4 * width << 4 * width);
+        return ~(-1L << (4 * width) << (4 * width));
     }
 
     private int width(int column) {
@@ -181,7 +177,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         for (int entry = from; width == 1 && entry < to; entry += Long.BYTES) {
             long eight = Bytes.word(bytes, at + entry, to - entry);
             long pairs = (eight & EVEN_BYTES) + (eight >>> Byte.SIZE & EVEN_BYTES);
-            sum += pairs * EACH_PAIR >>> 3 * Short.SIZE;
+            sum += (pairs * EACH_PAIR) >>> (3 * Short.SIZE);
         }
         for (int entry = from; width > 1 && entry < to; entry++) {
             sum += word(bytes, at + entry * width) & mask(width);
@@ -230,7 +226,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
 
     /** Returns whether {@link #describe} does the same for all entries. */
     final boolean isUniform() {
-        return (widths & DESCRIBING_WIDTHS) == 0;
+        return isUniform;
     }
 
     /** Calls {@link Operation#describe} for an entry. */

@@ -75,8 +75,8 @@ public final class PieceLoader {
         long meanBytes = footer.locatorOffset() / Math.max(1, footer.pieces());
         this.usualBytes =
                 Math.clamp(meanBytes + meanBytes / 8, HEAD_BYTES, CachedFile.READ_BYTES_MAX);
-        this.indexOffset = footer.indexOffset();
-        this.indexBytes = footer.indexBytes();
+        this.indexOffset = footer.index().offset();
+        this.indexBytes = footer.index().bytes();
         this.preloader = new Preloader(file, isFresh);
         this.indexPages = new WarmPages(file, footer.locatorOffset());
         this.scanned = new ColdPages(file);
@@ -294,7 +294,9 @@ public final class PieceLoader {
     public void missed(
             long offset, int bytes, boolean isCostly, Access access, Supplier<byte[]> image) {
         // If memory is scarce, the stored pages make better use of the cache.
-        if (access != Access.BULK && (isCostly || !file.isScarce()) && file.admits(offset, bytes)) {
+        if (access != Access.BULK
+                && (isCostly || !file.isScarce())
+                && file.admits(offset, bytes, isCostly)) {
             file.keep(offset, image.get());
         }
     }

@@ -48,9 +48,7 @@ public final class Rows extends Piece {
         return new Rows(image, 0);
     }
 
-    /**
-     * @throws IllegalArgumentException unless one row fills the memory
-     */
+    /** Reads one row, and throws {@link IllegalArgumentException} unless it fills the memory. */
     public static Rows ofOne(MemorySegment row) {
         if (end(row, 0, row.byteSize()) != row.byteSize()) {
             throw new IllegalArgumentException("not one row");

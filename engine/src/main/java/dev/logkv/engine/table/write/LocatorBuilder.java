@@ -1,6 +1,8 @@
 package dev.logkv.engine.table.write;
 
+import dev.logkv.engine.base.fs.FileOutput;
 import dev.logkv.engine.table.format.LocatorLines;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -45,14 +47,13 @@ final class LocatorBuilder implements AutoCloseable {
         filled = 0;
     }
 
-    long keys() {
-        return keys;
-    }
-
-    /** Fills zeroed memory with the lines for the keys. No key may be added afterwards. */
-    void build(MemorySegment target, LocatorLines layout) {
+    /** Writes the lines for the keys. No key may be added afterwards. */
+    void writeTo(FileOutput output, LocatorLines layout) throws IOException {
         spill();
         byte[] used = new byte[Math.toIntExact(LocatorLines.lines(keys))];
+        MemorySegment target =
+                arena.allocate(
+                        (long) used.length * LocatorLines.LINE_BYTES, LocatorLines.LINE_BYTES);
         for (MemorySegment from : batches) {
             int count = (int) (from.byteSize() / Long.BYTES);
             MemorySegment.copy(from, ValueLayout.JAVA_LONG, 0, batch, 0, count);
@@ -61,6 +62,7 @@ final class LocatorBuilder implements AutoCloseable {
             }
         }
         layout.finish(target, used);
+        output.append(target, 0, target.byteSize());
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.StoredChecksum;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.fs.FileOutput;
+import dev.logkv.engine.table.format.LocatorLines;
 import dev.logkv.engine.table.format.Salt;
 import dev.logkv.engine.table.format.Section;
 import dev.logkv.engine.table.piece.Column;
@@ -162,14 +163,18 @@ final class PieceOutput {
 
     private void endSectionIfFull() {
         if (output.sectionBytes() >= SECTION_BYTES) {
-            endSection();
+            sections.add(Section.end(output, "data"));
         }
     }
 
-    void endSection() {
-        long bytes = output.sectionBytes();
-        sections.add(new Section("data", output.position() - bytes, bytes, output.checksum()));
-        output.startSection();
+    /** Ends the data with its padding, appends the locator, and returns the locator's offset. */
+    long appendLocator() throws IOException {
+        output.pad(LocatorLines.LINE_BYTES);
+        sections.add(Section.end(output, "data"));
+        long offset = output.position();
+        locator.writeTo(output, LocatorLines.of(table, offset));
+        sections.add(Section.end(output, "locator"));
+        return offset;
     }
 
     int sections() {

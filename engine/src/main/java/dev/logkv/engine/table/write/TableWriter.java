@@ -10,8 +10,10 @@ import dev.logkv.engine.base.entry.ValuePointer;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileOutput;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.table.format.Bounds;
 import dev.logkv.engine.table.format.DeletionsSection;
 import dev.logkv.engine.table.format.PropertiesTally;
+import dev.logkv.engine.table.format.Section;
 import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableHeader;
@@ -83,13 +85,7 @@ public final class TableWriter implements AutoCloseable {
         this.settings = settings;
         this.file = file;
         this.output = new FileOutput(file);
-        int at = output.reserve(TableHeader.BYTES);
-        TableHeader.write(
-                output.buffer().asSlice(at, TableHeader.BYTES),
-                settings.storeId(),
-                number,
-                settings.compression());
-        output.advance(TableHeader.BYTES);
+        output.append(TableHeader.encode(settings.storeId(), number, settings.compression()));
         this.pieces = new PieceOutput(output, number, locator);
         this.queue = new CompressionQueue(pieces, settings);
         this.dictionaries = new DictionaryChooser(output, queue, settings);
@@ -261,21 +257,47 @@ public final class TableWriter implements AutoCloseable {
             // so one hot page could otherwise keep megabytes in memory.
             output.useSmallCalls();
         }
-        deletions.sort(DeletionsSection.ORDER);
-        TableProperties properties =
-                new TableTail(output, pieces, locator)
-                        .write(
-                                settings,
-                                number,
-                                tally,
-                                first,
-                                first == null ? null : lastKey.toBucketKey(),
-                                deletions);
+        TableProperties properties = writeTail();
         output.flush();
         if (isSynced) {
             file.fsync();
         }
         finished = true;
+        return properties;
+    }
+
+    /** Writes what follows the data pieces: locator, index, range deletions, bounds and footer. */
+    private TableProperties writeTail() throws IOException {
+        long locatorOffset = pieces.appendLocator();
+        long rootOffset = pieces.appendIndex();
+        Section index = Section.end(output, "index");
+        deletions.sort(DeletionsSection.ORDER);
+        for (RangeDeletion deletion : deletions) {
+            output.append(DeletionsSection.encode(deletion));
+        }
+        Section deleted = Section.end(output, "range deletions");
+        BucketKey last = first == null ? null : lastKey.toBucketKey();
+        TableProperties span = tally.finish(first, last, deletions, 0);
+        output.append(new Bounds(span.first(), span.last(), span.references()).encode());
+        Section bounds = Section.end(output, "bounds");
+        TableProperties properties =
+                tally.finish(first, last, deletions, bounds.end() + TableFooter.BYTES);
+        var footer =
+                new TableFooter(
+                        TableHeader.VERSION,
+                        properties,
+                        settings.hashSeed(),
+                        keys,
+                        pieces.pieces(),
+                        settings.compression(),
+                        false,
+                        locatorOffset,
+                        index,
+                        deleted,
+                        bounds,
+                        rootOffset,
+                        pieces.sections());
+        output.append(footer.encode(settings.storeId(), number));
         return properties;
     }
 

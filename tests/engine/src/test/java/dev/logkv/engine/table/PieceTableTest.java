@@ -156,7 +156,8 @@ class PieceTableTest {
         tables.write(1, SETTINGS, records, List.of());
         TableFooter footer = tables.open(1).footer();
         byte[] file = tables.read(1);
-        Arrays.fill(file, (int) footer.locatorOffset(), (int) footer.deletionsOffset(), (byte) 0);
+        Arrays.fill(
+                file, (int) footer.locatorOffset(), (int) footer.deletions().offset(), (byte) 0);
         Table table = TableFixture.open(file, 1, tables.arena);
         BucketKey place = records.get(500).place();
         assertThatThrownBy(() -> table.cursor(place, null, false)).isInstanceOf(Corruption.class);
@@ -210,8 +211,10 @@ class PieceTableTest {
         assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
         assertThat(tables.cache.stats().bytes()).isZero();
 
-        assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
-        assertThat(TableFixture.all(table.cursor(null, null, true))).isEqualTo(records.reversed());
+        for (int pass = 0; pass < 4; pass++) {
+            assertThat(TableFixture.all(table.cursor(null, null, true)))
+                    .isEqualTo(records.reversed());
+        }
 
         assertThat(tables.cache.stats().hits()).isGreaterThan(table.footer().pieces() / 2);
     }

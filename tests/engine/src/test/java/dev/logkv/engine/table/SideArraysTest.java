@@ -57,10 +57,11 @@ class SideArraysTest {
             var random = new SplittableRandom(budget);
             int errors = 0;
             for (int flip = 0; flip < 4; flip++) {
-                long from = flip % 2 == 0 ? table.footer().indexOffset() : TableHeader.BYTES;
+                long from = flip % 2 == 0 ? table.footer().index().offset() : TableHeader.BYTES;
                 long at =
                         random.nextLong(
-                                from, table.footer().indexOffset() + table.footer().indexBytes());
+                                from,
+                                table.footer().index().offset() + table.footer().index().bytes());
                 bytes.set(Layouts.U8, at, (byte) ~bytes.get(Layouts.U8, at));
                 errors += errorsOfVerifiedReads(table);
                 bytes.set(Layouts.U8, at, (byte) ~bytes.get(Layouts.U8, at));

@@ -167,7 +167,7 @@ class TableDamageTest {
         try (StoreFile written = tables.directory.open(TableFiles.name(SmallTable.NUMBER))) {
             MemorySegment file = written.map(written.size(), true, tables.arena);
             TableFooter footer = tables.open(SmallTable.NUMBER).footer();
-            long end = footer.indexOffset() + footer.indexBytes();
+            long end = footer.index().offset() + footer.index().bytes();
             for (long at = TableHeader.BYTES; at < end; at += 7) {
                 tables.fs.memory(Long.MAX_VALUE);
                 Residency residency =

@@ -28,7 +28,7 @@ class TableSalvageTest {
     @EnumSource
     void footerLost_findsEveryEntry_withOrWithoutAManifest(SampleTable sample) throws IOException {
         TableFooter footer = footerOf(sample);
-        byte[] cut = Arrays.copyOf(sample.bytes(), (int) footer.offset());
+        byte[] cut = Arrays.copyOf(sample.bytes(), (int) footer.bounds().end());
 
         assertThat(salvage(cut, footer.properties())).isEqualTo(entries);
         assertThat(salvage(cut, null)).isEqualTo(entries);
@@ -39,7 +39,7 @@ class TableSalvageTest {
     @EnumSource
     void anyBitOfTheIndex_flipped_losesNothing(SampleTable sample) throws IOException {
         TableFooter footer = footerOf(sample);
-        for (int at = (int) footer.indexOffset(); at < footer.deletionsOffset(); at += 3) {
+        for (int at = (int) footer.index().offset(); at < footer.deletions().offset(); at += 3) {
             byte[] file = sample.bytes();
             file[at] ^= (byte) (1 << at % 8);
 
@@ -54,7 +54,7 @@ class TableSalvageTest {
     void fileCut_givesTheEntriesBeforeThat_andCountsTheOthers(SampleTable sample)
             throws IOException {
         TableFooter footer = footerOf(sample);
-        for (int length = TableHeader.BYTES; length < footer.offset(); length += 7) {
+        for (int length = TableHeader.BYTES; length < footer.bounds().end(); length += 7) {
             List<Entry> found = salvage(Arrays.copyOf(sample.bytes(), length), footer.properties());
 
             assertThat(found)
@@ -78,7 +78,7 @@ class TableSalvageTest {
         byte[] damaged = SampleTable.V1.bytes();
         damaged[new String(damaged, StandardCharsets.ISO_8859_1).indexOf("the empty key")] ^= 1;
         List<Entry> uncut = salvage(damaged, footer.properties());
-        int descriptors = (int) footer.indexOffset() + 16 * footer.pieces();
+        int descriptors = (int) footer.index().offset() + 16 * footer.pieces();
 
         assertThat(uncut).isNotEmpty().hasSizeLessThan(entries.size());
         for (int described = 1; described < footer.pieces(); described++) {

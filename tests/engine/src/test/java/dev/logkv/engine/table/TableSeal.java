@@ -21,6 +21,19 @@ import java.lang.foreign.MemorySegment;
  */
 public final class TableSeal {
 
+    // The offsets in the footer; see docs/format/table.md.
+    private static final int FILE_BYTES = 96;
+    private static final int LOCATOR_OFFSET = 136;
+    private static final int LOCATOR_LINES = 144;
+    private static final int INDEX_BYTES = 152;
+    private static final int DELETIONS_BYTES = 160;
+    private static final int BOUNDS_BYTES = 168;
+    private static final int INDEX_CHECKSUM = 176;
+    private static final int DELETIONS_CHECKSUM = 180;
+    private static final int BOUNDS_CHECKSUM = 184;
+    private static final int PIECES = 188;
+    private static final int SECTIONS = 216;
+
     private final MemorySegment bytes;
     private final MemorySegment footer;
     private final long base;
@@ -42,20 +55,20 @@ public final class TableSeal {
 
     private void seal() {
         EnvelopeFuzz.seal(bytes.asSlice(0, base));
-        footer.set(Layouts.U64, TableFooter.FILE_BYTES, bytes.byteSize());
-        long locator = footer.get(Layouts.U64, TableFooter.LOCATOR_OFFSET);
-        long lines = footer.get(Layouts.U64, TableFooter.LOCATOR_LINES);
-        long indexBytes = footer.get(Layouts.U64, TableFooter.INDEX_BYTES);
-        long deletionsBytes = footer.get(Layouts.U64, TableFooter.DELETIONS_BYTES);
-        long boundsBytes = footer.get(Layouts.U64, TableFooter.BOUNDS_BYTES);
+        footer.set(Layouts.U64, FILE_BYTES, bytes.byteSize());
+        long locator = footer.get(Layouts.U64, LOCATOR_OFFSET);
+        long lines = footer.get(Layouts.U64, LOCATOR_LINES);
+        long indexBytes = footer.get(Layouts.U64, INDEX_BYTES);
+        long deletionsBytes = footer.get(Layouts.U64, DELETIONS_BYTES);
+        long boundsBytes = footer.get(Layouts.U64, BOUNDS_BYTES);
         long bounds = base - boundsBytes;
         long deletions = bounds - deletionsBytes;
         long index = deletions - indexBytes;
         if (isWithin(boundsBytes)) {
-            section(bounds, boundsBytes, TableFooter.BOUNDS_CHECKSUM);
+            section(bounds, boundsBytes, BOUNDS_CHECKSUM);
         }
         if (isWithin(boundsBytes) && isWithin(deletionsBytes)) {
-            section(deletions, deletionsBytes, TableFooter.DELETIONS_CHECKSUM);
+            section(deletions, deletionsBytes, DELETIONS_CHECKSUM);
         }
         if (isWithin(boundsBytes)
                 && isWithin(deletionsBytes)
@@ -72,7 +85,7 @@ public final class TableSeal {
                         .seal(bytes, locator + line * LocatorLines.LINE_BYTES, line);
             }
             if (Envelope.version(footer) < TableHeader.VERSION) {
-                int blocks = footer.get(Layouts.U32, TableFooter.PIECES);
+                int blocks = footer.get(Layouts.U32, PIECES);
                 LegacySeal.seal(
                         bytes,
                         Envelope.version(footer),
@@ -86,7 +99,7 @@ public final class TableSeal {
                 pieces(index, deletions);
                 sections(index, deletions);
             }
-            section(index, indexBytes, TableFooter.INDEX_CHECKSUM);
+            section(index, indexBytes, INDEX_CHECKSUM);
         }
         EnvelopeFuzz.seal(footer);
     }
@@ -124,7 +137,7 @@ public final class TableSeal {
     }
 
     private void sections(long index, long end) {
-        long at = end - (long) footer.get(Layouts.U32, TableFooter.SECTIONS) * Section.STORED_BYTES;
+        long at = end - (long) footer.get(Layouts.U32, SECTIONS) * Section.STORED_BYTES;
         for (long offset = TableHeader.BYTES; at >= index && at < end; at += Section.STORED_BYTES) {
             long length = bytes.get(Layouts.U64, at);
             if (length < 0 || length > index - offset) {

@@ -214,7 +214,7 @@ class TableWriterTest {
             writer.finish();
         }
         Table table = tables.open(1);
-        assertThat(table.footer().indexBytes()).isLessThan(50 * 60);
+        assertThat(table.footer().index().bytes()).isLessThan(50 * 60);
         for (byte[] key : keys) {
             assertThat(TableFixture.find(table, new BucketKey(1, key), 1)).isPresent();
         }

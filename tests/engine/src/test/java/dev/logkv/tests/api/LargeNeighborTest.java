@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import dev.logkv.Bucket;
+import dev.logkv.Codec;
 import dev.logkv.Compression;
 import dev.logkv.Cursor;
+import dev.logkv.Index;
+import dev.logkv.KeyCodec;
 import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.Range;
+import dev.logkv.Transaction;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.testkit.VirtualClock;
@@ -85,6 +89,31 @@ final class LargeNeighborTest {
                                                                 key(51), key(40))));
                 reads.forEach((name, read) ->
                         assertThat(allocatedBy(read)).as(name).isLessThan(LARGE_BYTES / 2));
+            }
+        }
+    }
+
+    @Test
+    void containsKey_andTheKeysOfAnIndex_decompressNoValue() {
+        try (SimulatedFileSystem fs = SimulatedFileSystem.inMemory();
+                LogKV db = open(fs)) {
+            Index<byte[], Long> length =
+                    Index.of("length", KeyCodec.ofLong(), value -> (long) value.length);
+            var typed = db.bucket("typed", KeyCodec.ofLong(), Codec.ofBytes(), List.of(length));
+            var map = db.bucket("map").asMap(KeyCodec.ofLong(), Codec.ofBytes());
+            typed.put(1L, large(1));
+            map.put(1L, large(2));
+            db.compact();
+
+            assertThat(typed.query(length).keys()).containsExactly(1L);
+            assertThat(map.containsKey(1L)).isTrue();
+            assertThat(allocatedBy(() -> typed.query(length).keys().toList()))
+                    .isLessThan(LARGE_BYTES / 2);
+            assertThat(allocatedBy(() -> map.containsKey(1L))).isLessThan(LARGE_BYTES / 2);
+            try (Transaction transaction = db.begin()) {
+                var inside =
+                        transaction.asMap(db.bucket("map"), KeyCodec.ofLong(), Codec.ofBytes());
+                assertThat(allocatedBy(() -> inside.containsKey(1L))).isLessThan(LARGE_BYTES / 2);
             }
         }
     }

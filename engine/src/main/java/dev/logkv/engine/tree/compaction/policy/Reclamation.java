@@ -46,7 +46,7 @@ final class Reclamation {
      * The gain from saving a scan one seek in one run, in bytes written. Writing this many bytes
      * takes about as long as the seek.
      */
-    private static final long BYTES_PER_SEEK = 512;
+    private static final long BYTES_PER_SEEK = 256;
 
     /**
      * The gain per saved seek for compactions that exceed {@link Pressure#rewriteBytesMax}. It is
