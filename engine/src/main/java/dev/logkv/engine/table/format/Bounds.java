@@ -27,12 +27,12 @@ public record Bounds(BucketKey first, BucketKey last, List<ValueReference> refer
     }
 
     public byte[] encode() {
-        ByteBuffer bytes =
-                allocate(bytes(first) + bytes(last) + references.size() * 3 * Long.BYTES);
+        byte[] section = new byte[bytes(first) + bytes(last) + references.size() * 3 * Long.BYTES];
+        ByteBuffer bytes = wrap(section);
         put(put(bytes, first), last);
         references.forEach(
                 each -> bytes.putLong(each.segment()).putLong(each.count()).putLong(each.bytes()));
-        return bytes.array();
+        return section;
     }
 
     /** Decodes the section; see {@link Section#decode}. */
@@ -50,8 +50,8 @@ public record Bounds(BucketKey first, BucketKey last, List<ValueReference> refer
         return new Bounds(first, last, references);
     }
 
-    static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    static ByteBuffer wrap(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     static int bytes(BucketKey place) {

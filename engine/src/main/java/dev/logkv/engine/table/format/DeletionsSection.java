@@ -3,7 +3,6 @@ package dev.logkv.engine.table.format;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,13 +24,12 @@ public final class DeletionsSection {
     private DeletionsSection() {}
 
     public static byte[] encode(RangeDeletion deletion) {
-        ByteBuffer bytes =
-                Bounds.allocate(
-                        Long.BYTES + Bounds.bytes(deletion.from()) + Bounds.bytes(deletion.to()));
-        return Bounds.put(
-                        Bounds.put(bytes.putLong(deletion.sequence()), deletion.from()),
-                        deletion.to())
-                .array();
+        byte[] bytes =
+                new byte[Long.BYTES + Bounds.bytes(deletion.from()) + Bounds.bytes(deletion.to())];
+        Bounds.put(
+                Bounds.put(Bounds.wrap(bytes).putLong(deletion.sequence()), deletion.from()),
+                deletion.to());
+        return bytes;
     }
 
     /**

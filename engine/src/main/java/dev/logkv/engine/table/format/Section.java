@@ -10,7 +10,6 @@ import dev.logkv.engine.base.fs.FileOutput;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.function.Function;
 
 /**
@@ -70,7 +69,7 @@ public record Section(String name, long offset, long bytes, int checksum) {
             throw StoredChecksum.mismatch(fileName, offset, name, checksum, actual);
         }
         try {
-            return decoder.apply(ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN));
+            return decoder.apply(Bounds.wrap(copy));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             throw new LogKVException.Corruption(fileName, offset, "the " + name + " are malformed");
         }

@@ -11,7 +11,6 @@ import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -118,7 +117,7 @@ public record TableFooter(
 
     public byte[] encode(UUID storeId, long number) {
         byte[] footer = new byte[BYTES];
-        ByteBuffer bytes = ByteBuffer.wrap(footer).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer bytes = Bounds.wrap(footer);
         MemorySegment whole = MemorySegment.ofArray(footer);
         Envelope.write(whole, Envelope.KIND_TABLE_FOOTER, (short) version, BYTES, storeId, number);
         TableProperties it = properties;
@@ -227,7 +226,7 @@ public record TableFooter(
                     "the footer belongs to store %s, expected %s"
                             .formatted(Envelope.storeId(bytes), storeId));
         }
-        return ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN);
+        return Bounds.wrap(copy);
     }
 
     private static Section boundsOf(ByteBuffer bytes, MemorySegment file) {
