@@ -36,8 +36,7 @@ public final class CorruptTable {
                         table.bytes(), table.name(), table.footer(), table.body(), _ -> {}),
                 read);
         // Find the intact pieces even if lost range tombstones invalidate the whole table. Entries
-        // of
-        // the bucket catalog stay valid, because no range tombstone ever covers them.
+        // of the bucket catalog stay valid, because no range tombstone ever covers them.
         this.intact = new IntactPieces(table::reader, table.name(), false, (_, _, _, _, _) -> {});
         for (IntactPieces.Gap gap : intact.gaps()) {
             lost.add(table.span(table.reader(), gap.first(), gap.last()));

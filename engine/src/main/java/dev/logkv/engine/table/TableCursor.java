@@ -45,7 +45,10 @@ public final class TableCursor implements EntryCursor {
     /** Whether the range ends in the piece that was entered last. */
     private boolean isAtLastPiece;
 
-    /** The length of the pieces since the last seek. A large one counts as a third of the limit. */
+    /**
+     * The length of the pieces since the last seek. A large one counts as a third of the limit, so
+     * that a scan of up to three large values does not read ahead.
+     */
     private long nearbyBytes;
 
     /**

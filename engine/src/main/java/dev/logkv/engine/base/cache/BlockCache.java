@@ -172,8 +172,11 @@ final class BlockCache {
      * Counts a miss, and returns whether the entry is read often enough to be admitted. Until the
      * cache is full, an admission evicts nothing, so the misses may then be far apart, and two
      * costly ones are enough.
+     *
+     * @param bytes the size of the part that was missed
+     * @param parts the number of such parts in the entry, whose misses count on average
      */
-    boolean admits(long file, long offset, int bytes, boolean isCostly) {
+    boolean admits(long file, long offset, int bytes, int parts, boolean isCostly) {
         if (bytes > entryBytesMax()) {
             return false;
         }
@@ -186,8 +189,8 @@ final class BlockCache {
         }
         long hash = hash(file, offset);
         return isFull()
-                ? known.isHot(hash, bytes, HOT_MISSES, capacityBytes() / 2)
-                : known.isHot(hash, bytes, isCostly ? 2 : HOT_MISSES, Long.MAX_VALUE);
+                ? known.isHot(hash, bytes, parts * HOT_MISSES, capacityBytes() / 2)
+                : known.isHot(hash, bytes, parts * (isCostly ? 2 : HOT_MISSES), Long.MAX_VALUE);
     }
 
     /** Returns an entry, or null. */

@@ -185,15 +185,19 @@ public final class CachedFile {
         return residency == null ? null : residency.shared().blocks().find(id, ~offset);
     }
 
-    /** Counts a miss of {@link #decoded}, and returns whether to {@link #keep} that part. */
-    public boolean admits(long offset, int bytes, boolean isCostly) {
+    /**
+     * Counts a miss of {@link #decoded}, and returns whether to {@link #keep} the decoded form.
+     *
+     * @see BlockCache#admits
+     */
+    public boolean admits(long offset, int bytes, int parts, boolean isCostly) {
         if (residency == null) {
             return false;
         }
         if (!residency.isScarce()) { // otherwise, the read of the stored bytes has counted
             residency.shared().countMiss();
         }
-        return residency.shared().blocks().admits(id, offset, bytes, isCostly);
+        return residency.shared().blocks().admits(id, offset, bytes, parts, isCostly);
     }
 
     /**

@@ -13,7 +13,7 @@ final class MissHistory {
     // An entry has the time of the last miss in KiB, then the count, and then a tag.
     private static final int TIME_BITS = 40;
     private static final long TIME_MASK = (1L << TIME_BITS) - 1;
-    private static final int TAG_SHIFT = TIME_BITS + 3;
+    private static final int TAG_SHIFT = TIME_BITS + 6;
     private static final int KIB_BITS = 10;
 
     private final AtomicLongArray entries;
@@ -23,7 +23,7 @@ final class MissHistory {
         entries = new AtomicLongArray(slots);
     }
 
-    /** Counts a miss, and returns whether the entry has had some misses in a row. */
+    /** Counts a miss, and returns whether the entry has had some misses in a row, at most 64. */
     boolean isHot(long hash, int bytes, int misses, long intervalBytes) {
         long now = missedBytes.addAndGet(bytes) >> KIB_BITS;
         int slot = (int) Math.unsignedMultiplyHigh(hash, entries.length());

@@ -299,10 +299,7 @@ public final class Operation {
         return copy(keyOffset, keyBytes);
     }
 
-    /**
-     * Returns a copy of the value that follows the key. Do not call it if the operation {@link
-     * #isSeparated}, because then only a pointer into the value log follows the key.
-     */
+    /** Returns a copy of the value. Do not call it if the operation {@link #isSeparated}. */
     public byte[] copyOfValue() {
         return source != null
                 ? source.copyOfValue(entry, storedBytes())
@@ -399,6 +396,18 @@ public final class Operation {
      */
     public boolean isSeparated() {
         return OperationKind.isSeparated(kind);
+    }
+
+    /** Returns whether reading the value changes the state of its {@link ValueSource}. */
+    public boolean isValueDeferred() {
+        return source != null;
+    }
+
+    /** Reads the value from the disk if a table has left it there, without decoding it. */
+    public void loadValue() {
+        if (source != null) {
+            source.load();
+        }
     }
 
     /** Returns read-only memory that contains the value or its pointer. */
@@ -638,7 +647,7 @@ public final class Operation {
         return at <= to ? at : -1;
     }
 
-    /** Returns the number of bytes after the key: the size of the value or of its pointer. */
+    /** Returns the size of a value, or for some kinds of its pointer. */
     public static int storedBytes(byte kind, int valueBytes) {
         return kind < OperationKind.PUT_SEPARATED ? valueBytes : ValuePointer.BYTES;
     }

@@ -16,6 +16,9 @@ public interface ValueSource {
     /** Copies an entry's value into an array, and may overwrite what follows it there. */
     void copyValue(int entry, int length, byte[] target, int at);
 
+    /** Brings the values into memory for a later read, without decoding them. */
+    void load();
+
     /** Returns an entry's value in read-only memory. */
     MemorySegment value(int entry, int length);
 }

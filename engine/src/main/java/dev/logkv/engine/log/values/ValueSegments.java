@@ -147,10 +147,11 @@ public final class ValueSegments {
     }
 
     /**
-     * Reads an operation's separated value from the disk, like {@code value(operation, true)}, but
-     * without returning the value or touching each of its mapped pages.
+     * Reads an operation's value from the disk, like {@code value(operation, true)}, but without
+     * returning the value or touching each of its mapped pages.
      */
     public void load(Operation operation) {
+        operation.loadValue();
         if (operation.isSeparated()) {
             ValueSegment segment = of(operation);
             try {

@@ -61,8 +61,7 @@ final class FirstEntries {
 
     /**
      * Reads the first {@code count} live entries of a range. Stops early after too many dead keys,
-     * or at an entry on the heap, because keeping that entry would keep its whole block in memory.
-     * Returns null if it stops early without any entry.
+     * or at a long entry. Returns null if it stops early without any entry.
      */
     static @Nullable FirstEntries read(LiveEntries.Reader reader, KeyRange range, int count) {
         LiveEntries scan = LiveEntries.open(reader, range, Overlay.NONE);

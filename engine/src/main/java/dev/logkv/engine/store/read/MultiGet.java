@@ -99,7 +99,7 @@ final class MultiGet {
         List<byte[]> batch = keys.subList(from, from + left.length());
         try {
             @Nullable Operation[] found =
-                    new StagedSearches(view, hashSeed, bucket, batch, sequence).run();
+                    new StagedSearches(view, hashSeed, bucket, batch, sequence, nowMillis).run();
             for (int i = 0; i < found.length; i++) {
                 receive(i, found[i]);
             }

@@ -24,6 +24,7 @@ final class StagedSearches {
     private final View view;
     private final int bucket;
     private final long sequence;
+    private final long nowMillis;
     private final List<byte[]> keys;
     private final @Nullable Operation[] results;
 
@@ -42,11 +43,18 @@ final class StagedSearches {
     /** Receives each search's result, of which a copy is kept. */
     private final Operation operation = Operation.borrowing();
 
-    StagedSearches(View view, long hashSeed, int bucket, List<byte[]> keys, long sequence) {
+    StagedSearches(
+            View view,
+            long hashSeed,
+            int bucket,
+            List<byte[]> keys,
+            long sequence,
+            long nowMillis) {
         this.view = view;
         this.bucket = bucket;
         this.keys = keys;
         this.sequence = sequence;
+        this.nowMillis = nowMillis;
         count = keys.size();
         results = new Operation[count];
         indexes = new int[count];
@@ -60,7 +68,7 @@ final class StagedSearches {
         }
     }
 
-    /** Runs the searches, and returns for each key the same result as {@link KeySearch#find}. */
+    /** Runs the searches, and returns for each key its live entry, or null. */
     @Nullable Operation[] run() {
         for (int i = 0; i < view.memtables.length; i++) {
             if (view.memtables[i].entries() > 0) {
@@ -117,7 +125,7 @@ final class StagedSearches {
      * {@code kept} of the arrays. Returns the number of unfinished searches kept so far.
      */
     private int note(int search, int result, int kept) {
-        if (result == KeySearch.FOUND) {
+        if (result == KeySearch.FOUND && operation.isLiveAt(nowMillis)) {
             results[indexes[search]] = operation.detached();
         }
         if (result != KeySearch.OPEN) {

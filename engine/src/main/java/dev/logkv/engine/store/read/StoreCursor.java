@@ -103,11 +103,19 @@ public final class StoreCursor implements SeekableCursor {
         try {
             return --toMeasured > 0 ? perform(move) : performMeasured(move);
         } finally {
-            guard.endChange(stamp);
-            if (closed) {
-                close();
-            }
+            endChange(stamp);
         }
+    }
+
+    /**
+     * Ends a call that excludes all others, and completes a close that another thread has begun.
+     */
+    private void endChange(int stamp) {
+        guard.endChange(stamp);
+        if (closed) {
+            close();
+        }
+        Reference.reachabilityFence(this);
     }
 
     private boolean performMeasured(Move move) {
@@ -191,7 +199,8 @@ public final class StoreCursor implements SeekableCursor {
 
     @Override
     public byte[] value() {
-        int stamp = guard.beginRead();
+        boolean changes = valueChanges();
+        int stamp = changes ? guard.beginChange() : guard.beginRead();
         try {
             byte[] value = values.copyOfValue(entry(), false);
             MappedReads.settle();
@@ -200,7 +209,7 @@ public final class StoreCursor implements SeekableCursor {
         } catch (RuntimeException | Error e) {
             throw explain(e);
         } finally {
-            endRead(stamp);
+            endValue(stamp, changes);
         }
     }
 
@@ -229,7 +238,8 @@ public final class StoreCursor implements SeekableCursor {
 
     @Override
     public MemorySegment valueSegment() {
-        int stamp = guard.beginRead();
+        boolean changes = valueChanges();
+        int stamp = changes ? guard.beginChange() : guard.beginRead();
         try {
             Operation entry = entry();
             MemorySegment value = lend(values.value(entry, false));
@@ -238,7 +248,7 @@ public final class StoreCursor implements SeekableCursor {
         } catch (RuntimeException | Error e) {
             throw explain(e);
         } finally {
-            endRead(stamp);
+            endValue(stamp, changes);
         }
     }
 
@@ -291,6 +301,22 @@ public final class StoreCursor implements SeekableCursor {
         return entries().current();
     }
 
+    /**
+     * Returns whether reading the value must exclude other reads, because it is decoded on demand.
+     */
+    private boolean valueChanges() {
+        return entries().current().isValueDeferred();
+    }
+
+    private void endValue(int stamp, boolean changes) {
+        if (changes) {
+            endChange(stamp);
+            checkNotClosed();
+        } else {
+            endRead(stamp);
+        }
+    }
+
     /** Ends a read, and throws if another thread moved or closed this cursor during it. */
     private void endRead(int stamp) {
         try {
@@ -325,7 +351,8 @@ public final class StoreCursor implements SeekableCursor {
             return;
         }
         if (guard.isChanging()) {
-            // Another thread is inside move(). It still needs the files, and calls close() again.
+            // Another thread is moving or reading a value. It still needs the files, and calls
+            // close() again.
             if (leaks != null) {
                 leaks.closeAfterMove(scan.pin(), guard);
             }

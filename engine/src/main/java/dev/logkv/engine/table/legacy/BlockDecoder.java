@@ -57,6 +57,7 @@ record BlockDecoder(PieceLoader loader, int version) {
                             loader.missed(
                                     key,
                                     image.length,
+                                    1,
                                     version < Block.IN_PIECES,
                                     access,
                                     () -> image);

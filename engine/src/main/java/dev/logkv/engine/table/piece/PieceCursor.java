@@ -84,7 +84,8 @@ public final class PieceCursor implements Stretch {
     }
 
     /**
-     * Starts at a position. The key that led there, if any, has the prefix that its entry shares.
+     * Starts at a position. If a search has led there, its key lies between that entry and the
+     * previous one, so it starts with the prefix that these two share.
      */
     private void arrive(long position, @Nullable BucketKey place) {
         suffix = PieceKeys.suffixOf(position);

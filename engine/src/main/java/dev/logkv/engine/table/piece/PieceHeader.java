@@ -35,6 +35,9 @@ public record PieceHeader(
      */
     public static final int COMPRESSED_BYTES_MAX = 1 << 20;
 
+    /** The most that the keys of a piece may take; an index piece may have 64 of the longest. */
+    private static final int KEYS_BYTES_MAX = 8 << 20;
+
     // The flags. On disk: never change.
     public static final int KEYS_COMPRESSED = 1;
     public static final int VALUES_COMPRESSED = 2;
@@ -54,7 +57,8 @@ public record PieceHeader(
         long valuesBytes = Varint.readLong(bytes, at);
         at += Varint.bytesAt(bytes, at);
         if ((flags & ~(KEYS_COMPRESSED | VALUES_COMPRESSED | OF_INDEX)) != MARK
-                || (keysBytes | valuesBytes) > Integer.MAX_VALUE
+                || keysBytes > KEYS_BYTES_MAX
+                || valuesBytes > Integer.MAX_VALUE
                 || at - start > 1 + 2 * Varint.BYTES_MAX) {
             return null;
         }

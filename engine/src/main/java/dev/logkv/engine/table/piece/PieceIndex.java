@@ -21,6 +21,7 @@ public final class PieceIndex implements PieceReader {
     private final int pieces;
 
     private PieceKeys leaf;
+    private @Nullable PieceGroup group;
 
     /** The number of {@link #leaf} among the leaves, or -1 if none has been read. */
     private int leafNumber;
@@ -82,7 +83,7 @@ public final class PieceIndex implements PieceReader {
                                 node.get(Column.PIECE_OFFSET, slot),
                                 node.pieceBytes(slot),
                                 Access.INDEX);
-                if (kept != null) {
+                if (kept != null && node.pieceBytes(slot) <= PieceLoader.KEPT_BYTES_MAX) {
                     kept[slot] = child;
                 }
             }
@@ -130,7 +131,20 @@ public final class PieceIndex implements PieceReader {
 
     @Override
     public Piece read(int piece, Access access) {
+        if (loader.cachesSingly() || access == Access.BULK || access == Access.RANDOM) {
+            Rows cached = loader.cachesSingly() ? loader.cached(offset(piece), access) : null;
+            return cached != null ? cached : load(piece, access, null);
+        }
+        if (group == null || !group.contains(piece)) {
+            group = new PieceGroup(loader, this, piece, access);
+        }
+        Rows cached = group.cached(piece);
+        return cached != null ? cached : load(piece, access, group);
+    }
+
+    StoredPiece load(int piece, Access access, @Nullable PieceGroup visit) {
         int slot = slotOf(piece);
-        return loader.forCursor(leaf.get(Column.PIECE_OFFSET, slot), leaf.pieceBytes(slot), access);
+        return loader.loadKeys(leaf.get(Column.PIECE_OFFSET, slot), leaf.pieceBytes(slot), access)
+                .readFor(visit);
     }
 }

@@ -26,7 +26,6 @@ import java.util.Arrays;
  */
 abstract sealed class PieceKeys extends Piece implements ValueSource permits StoredPiece {
     private static final int ENTRIES_MAX = 1 << 16;
-    private static final int KEYS_BYTES_MAX = 1 << 24;
     private static final int WIDTH_BITS = 4;
     private static final int WIDTH_MASK = (1 << WIDTH_BITS) - 1;
     private static final long EVEN_BYTES = 0x00ff00ff00ff00ffL;
@@ -70,7 +69,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         this.file = file;
         this.offset = offset;
         long count = to - from > Long.BYTES ? Varint.readLong(bytes, from) : 0;
-        if (count == 0 || count > ENTRIES_MAX || to > KEYS_BYTES_MAX) {
+        if (count == 0 || count > ENTRIES_MAX) {
             throw malformed(file, offset);
         }
         entries = (int) count;

@@ -44,8 +44,8 @@ public final class PieceLoader {
     /** What is copied first of such a piece. */
     private static final int HEAD_BYTES = 128;
 
-    /** About the heap that a loaded piece of the index takes. */
-    private static final int INDEX_PIECE_BYTES = 1 << 10;
+    /** A longer piece of the index is not kept on the heap. */
+    static final int KEPT_BYTES_MAX = 2 << 10;
 
     private final CachedFile file;
     private final MemorySegment mapping;
@@ -105,12 +105,12 @@ public final class PieceLoader {
 
     /** Returns room on the heap for some pieces of the index. */
     SideArray<@Nullable PieceKeys[]> roomForIndex(int pieces) {
-        return SideArray.large(file, pieces, INDEX_PIECE_BYTES, PieceKeys[]::new);
+        return SideArray.large(file, pieces, KEPT_BYTES_MAX, PieceKeys[]::new);
     }
 
     /**
-     * Returns that room, or null. If memory is scarce, the index is large, and its cost is
-     * negligible.
+     * Returns that room, or null. While memory is scarce, none is allocated: the tables are then
+     * many, and loading a piece of the index costs little beside a disk read.
      */
     @Nullable PieceKeys @Nullable [] keptOf(SideArray<@Nullable PieceKeys[]> room) {
         return file.isScarce() ? room.known() : room.get();
@@ -171,26 +171,17 @@ public final class PieceLoader {
      * null.
      */
     Piece forGet(long offset, byte @Nullable [] scratch) {
-        Rows cached = looksUp(Access.RANDOM) ? cached(offset, Access.RANDOM) : null;
+        Rows cached = cachesSingly() ? cached(offset, Access.RANDOM) : null;
         return cached != null ? cached : load(offset, likelyBytes(), Access.RANDOM, scratch);
     }
 
-    /** Returns the piece at an offset, whose length the index has given. */
-    Piece forCursor(long offset, int bytes, Access access) {
-        Rows cached = looksUp(access) ? cached(offset, access) : null;
-        return cached != null ? cached : loadKeys(offset, bytes, access).offeredIfOnlyKeys();
-    }
-
     /**
-     * Returns whether a reader looks for a piece in the block cache before it loads it. A get is
-     * faster with the stored piece, unless all values are compressed as one.
+     * Returns whether the block cache keeps single pieces, because all values of a piece are
+     * compressed as one. Otherwise it keeps {@linkplain PieceGroup groups}, and a get is faster
+     * with the stored piece.
      */
-    boolean looksUp(Access access) {
-        return switch (access) {
-            case RANDOM -> compressor != null && !hasLz4();
-            case NEARBY, SEQUENTIAL -> true;
-            case INDEX, BULK -> false;
-        };
+    boolean cachesSingly() {
+        return compressor != null && !hasLz4();
     }
 
     /**
@@ -273,9 +264,13 @@ public final class PieceLoader {
         return compressor instanceof Lz4;
     }
 
+    @Nullable CacheEntry find(long key, Access access) {
+        return access == Access.BULK ? null : file.decoded(key);
+    }
+
     /** Returns the piece at an offset if the block cache has it, or null. */
     public @Nullable Rows cached(long offset, Access access) {
-        CacheEntry entry = access == Access.BULK ? null : file.decoded(offset);
+        CacheEntry entry = find(offset, access);
         byte[] shared = entry == null ? null : entry.sharedArray();
         if (entry != null && shared != null) {
             return new Rows(shared, entry.start());
@@ -288,15 +283,21 @@ public final class PieceLoader {
      * Notes that a reader has decoded much of a piece that is not {@link #cached}, and caches its
      * image if that keeps happening.
      *
-     * @param bytes about the size of the image
+     * @param bytes about the size of the piece's image
+     * @param pieces the number of pieces that are cached together
      * @param isCostly whether decoding the piece takes about as long as reading it from the disk
      */
     public void missed(
-            long offset, int bytes, boolean isCostly, Access access, Supplier<byte[]> image) {
+            long offset,
+            int bytes,
+            int pieces,
+            boolean isCostly,
+            Access access,
+            Supplier<byte[]> image) {
         // If memory is scarce, the stored pages make better use of the cache.
         if (access != Access.BULK
                 && (isCostly || !file.isScarce())
-                && file.admits(offset, bytes, isCostly)) {
+                && file.admits(offset, bytes, pieces, isCostly)) {
             file.keep(offset, image.get());
         }
     }

@@ -1,11 +1,15 @@
 package dev.logkv.engine.table.piece;
 
 import dev.logkv.LogKV;
+import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.table.format.DictionarySection;
+import dev.logkv.engine.table.format.LocatorLines;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +39,25 @@ record PieceSearch(PieceLoader loader, TableFooter footer) {
                         new RebuiltIndex.Candidate(
                                 offset,
                                 header.bytes(),
-                                access -> loader.forCursor(offset, header.bytes(), access)));
+                                access -> loader.loadKeys(offset, header.bytes(), access)));
                 at += header.bytes();
                 end = at;
             }
         }
+        // If only padding follows, and the candidates account for all entries, no piece is left.
+        if (!footer.isSubstitute() && footer.locatorOffset() - end < LocatorLines.LINE_BYTES) {
+            RebuiltIndex index = indexOf(found);
+            long[] counts = IntStream.range(0, index.pieces()).mapToLong(index::entries).toArray();
+            if (LongStream.of(counts).sum() == footer.properties().entries()
+                    || LongStream.of(counts).anyMatch(count -> count == Loss.UNKNOWN)) {
+                return index;
+            }
+        }
         found.add(RebuiltIndex.Candidate.rest(loader.name(), end));
+        return indexOf(found);
+    }
+
+    private RebuiltIndex indexOf(List<RebuiltIndex.Candidate> found) {
         return RebuiltIndex.of(found, footer.properties().first(), true)
                 .counted(footer.properties().entries());
     }

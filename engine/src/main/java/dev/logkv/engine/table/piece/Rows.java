@@ -144,7 +144,7 @@ public final class Rows extends Piece {
         for (int entry = 0;
                 entry < entries && mapped == null;
                 entry += 1 + entries / PREFETCHED_ROWS) {
-            sum += array[row(entry) + Integer.BYTES];
+            sum += array[row(entry)];
         }
         ReadSink.take(sum);
     }

@@ -32,9 +32,6 @@ public final class StoredPiece extends PieceKeys {
     private static final int COPIED_BYTES_MAX =
             CachedFile.READ_BYTES_MAX - PieceHeader.CHECKSUM_BYTES;
 
-    /** A reader that asks for this many values would have gained by the block cache. */
-    private static final int ASKED_MANY = 2;
-
     private static final byte[] NONE = {};
 
     private final PieceLoader loader;
@@ -61,8 +58,11 @@ public final class StoredPiece extends PieceKeys {
     private int anchorBytes = -1;
     private @Nullable Lz4 dictionary;
 
-    /** How many values were asked for, up to {@link #ASKED_MANY}. */
-    private int asked;
+    /** Is told of each value that is read. */
+    private @Nullable PieceGroup group;
+
+    /** Whether a miss of the block cache was counted for this piece. */
+    private boolean isOffered;
 
     /** All values, if they are compressed as one and have been decompressed. */
     private byte @Nullable [] decoded;
@@ -99,27 +99,32 @@ public final class StoredPiece extends PieceKeys {
         }
     }
 
-    /**
-     * Returns this piece, after counting a miss of the block cache if no value can be asked for.
-     */
-    StoredPiece offeredIfOnlyKeys() {
-        if (header.valuesBytes() == 0 && loader.looksUp(access)) {
-            offerToCache(offset(), !loader.hasLz4() && header.has(PieceHeader.KEYS_COMPRESSED));
+    /** Returns this piece, which a cursor reads in a group, or by itself if that is null. */
+    StoredPiece readFor(@Nullable PieceGroup visit) {
+        group = visit;
+        if (header.valuesBytes() == 0 && visit != null) {
+            visit.missed(this);
+        } else if (header.valuesBytes() == 0 && loader.cachesSingly()) {
+            offerToCache(offset());
         }
         return this;
     }
 
-    private void offerToCache(long key, boolean isCostly) {
-        asked = ASKED_MANY;
-        if (isCompressed() || header.valuesBytes() <= COPIED_BYTES_MAX) {
-            long likelyBytes = (long) entries() * (keyBytes(0) + decodedBytes(0) + Long.BYTES);
-            loader.missed(
-                    key,
-                    (int) Math.min(likelyBytes, Integer.MAX_VALUE),
-                    isCostly,
-                    access,
-                    () -> Rows.image(this));
-        }
+    /** Returns whether this piece is one large value. */
+    boolean isLarge() {
+        return entries() == 1 && decodedBytes(0) > LARGE_BYTES;
+    }
+
+    int likelyImageBytes() {
+        return Math.clamp(
+                (long) entries() * (keyBytes(0) + decodedBytes(0) + Long.BYTES),
+                0,
+                Integer.MAX_VALUE);
+    }
+
+    private void offerToCache(long key) {
+        isOffered = true;
+        loader.missed(key, likelyImageBytes(), 1, true, access, () -> Rows.image(this));
     }
 
     private long valuesOffset() {
@@ -153,6 +158,13 @@ public final class StoredPiece extends PieceKeys {
     }
 
     @Override
+    public void load() {
+        if (header.valuesBytes() > 0) {
+            verify();
+        }
+    }
+
+    @Override
     public MemorySegment value(int entry, int length) {
         if (isCompressed() || header.valuesBytes() <= COPIED_BYTES_MAX) {
             return MemorySegment.ofArray(copyOfValue(entry, length)).asReadOnly();
@@ -164,7 +176,7 @@ public final class StoredPiece extends PieceKeys {
 
     @Override
     public void copyValue(int entry, int length, byte[] target, int at) {
-        if (length == 0 || (asked < ASKED_MANY && copiesFromCache(length, target, at))) {
+        if (length == 0 || copiesFromCache(length, target, at)) {
             return;
         }
         if (!isCompressed()) {
@@ -186,18 +198,24 @@ public final class StoredPiece extends PieceKeys {
 
     /** Counts a value that is asked for, and returns whether the block cache has provided it. */
     private boolean copiesFromCache(int length, byte[] target, int at) {
-        if (isCompressed() && entries() == 1 && length > LARGE_BYTES) {
+        boolean isLarge = entries() == 1 && length > LARGE_BYTES;
+        if (group != null && !isLarge) {
+            if (!isOffered && group.countValue()) {
+                isOffered = true;
+                group.missed(this);
+            }
+        } else if (isOffered || !isCompressed()) {
+            return false;
+        } else if (isLarge) {
             // It has another key in the cache, so that a reader of only its key does not find it.
             Rows cached = loader.cached(valuesOffset(), access);
             if (cached != null) {
                 cached.read(0, new Operation()).copyValue(target, at);
                 return true;
             }
-            offerToCache(valuesOffset(), true);
-        } else if (isCompressed() && !loader.hasLz4()) {
-            offerToCache(offset(), true);
-        } else if (++asked == ASKED_MANY && loader.looksUp(access) && entries() > 1) {
-            offerToCache(offset(), false);
+            offerToCache(valuesOffset());
+        } else if (loader.cachesSingly()) {
+            offerToCache(offset());
         }
         return false;
     }

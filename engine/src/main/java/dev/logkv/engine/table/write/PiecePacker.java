@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PiecePacker {
 
     /** The size that a piece should have in the file. A get copies and verifies that much. */
-    private static final int PIECE_BYTES = 512;
+    private static final int PIECE_BYTES = 448;
 
     /** A search is linear, so it bounds the entries of a piece too. */
     private static final int ENTRIES_MAX = 96;
@@ -106,8 +106,9 @@ final class PiecePacker {
 
     /** Returns whether a piece of some size ends before an entry. */
     private static boolean endsBefore(Batch batch, int first, int entry, int bytes) {
+        // End at the entry that comes closest to the size, if the next is like the earlier ones.
         return entry > first
-                && (bytes >= PIECE_BYTES
+                && (bytes + bytes / (entry - first) / 2 >= PIECE_BYTES
                         || entry - first == ENTRIES_MAX
                         || Math.max(batch.valueBytes(first), batch.valueBytes(entry))
                                 > StoredPiece.LARGE_BYTES);

@@ -43,8 +43,7 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
 
     /**
      * Returns the sequence number of a table's newest entry or range tombstone on a key that a
-     * snapshot sees, or 0 if there is none. For estimates only: it does not recheck the checksums
-     * of data that was verified earlier.
+     * snapshot sees, or 0 if there is none.
      */
     public static long newestIn(Table table, BucketKey key, long snapshot) {
         long written =
@@ -73,23 +72,14 @@ public record RunLookup(List<Run> runs, LongFunction<Table> tables) {
      * Returns whether a read of a key at a snapshot is certain to end in these runs, without
      * reaching older ones.
      */
-    boolean hides(BucketKey key, long snapshot) {
+    public boolean hides(BucketKey key, long snapshot) {
         return any(
                 key,
                 key,
                 false,
                 table ->
                         covering(table, key, snapshot) != RangeDeletions.NOT_COVERED
-                                // A wrong "no" only keeps an entry, so only a "yes" is verified.
-                                || (newestIn(table, key, snapshot) > 0
-                                        && contains(table, key, snapshot)));
-    }
-
-    /**
-     * Like {@link #hides}, but does not recheck checksums, so it is only suitable for estimates.
-     */
-    public boolean seemsToHide(BucketKey key, long snapshot) {
-        return any(key, key, false, table -> newestIn(table, key, snapshot) > 0);
+                                || newestIn(table, key, snapshot) > 0);
     }
 
     /** Returns the entry that a read of a key would find, if it finds one. */

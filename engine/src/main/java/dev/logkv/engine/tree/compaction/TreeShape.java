@@ -3,7 +3,7 @@ package dev.logkv.engine.tree.compaction;
 import dev.logkv.engine.table.write.TableSettings;
 
 /**
- * The size parameters of the LSM tree: table size, runs per level, number of levels and block size.
+ * The size parameters of the LSM tree: table size, runs per level, number of levels and batch size.
  *
  * @param tableBytes size of a full table, in bytes
  * @param runsPerLevel the number of runs at which an upper level is full under write load

@@ -37,7 +37,7 @@ class BlockCacheTest {
         IntToLongFunction hotAmong =
                 count ->
                         keys.ints(4_000, 0, count)
-                                .filter(key -> counting.admits(count, key, 30_000, true))
+                                .filter(key -> counting.admits(count, key, 30_000, 1, true))
                                 .count();
 
         assertThat(hotAmong.applyAsLong(3_000)).isLessThan(5);
@@ -49,10 +49,10 @@ class BlockCacheTest {
         cache.limit(CAPACITY);
         LongPredicate isAdmitted =
                 file -> {
-                    assertThat(cache.admits(file, 0, 1, true)).isFalse();
+                    assertThat(cache.admits(file, 0, 1, 1, true)).isFalse();
                     IntStream.range(1, 20)
-                            .forEach(other -> cache.admits(file, other, CAPACITY / 20, true));
-                    return cache.admits(file, 0, 1, true);
+                            .forEach(other -> cache.admits(file, other, CAPACITY / 20, 1, true));
+                    return cache.admits(file, 0, 1, 1, true);
                 };
         assertThat(isAdmitted.test(1)).isTrue();
 

@@ -172,6 +172,26 @@ class PieceTableTest {
                         TableFixture.find(table, entry.place(), 999).equals(Optional.of(entry)));
     }
 
+    @Test
+    void indexAndOnePiece_corrupt_loseOnlyThatPiece() throws IOException {
+        TableProperties written =
+                tables.write(1, TableFixture.settings(256, null), records, List.of());
+        Table intact = tables.open(1);
+        byte[] file = tables.read(1);
+        file[(int) intact.footer().rootOffset() + 9] ^= 1;
+        file[TableHeader.BYTES + 9] ^= 1;
+        var losses = new ArrayList<Loss>();
+
+        List<Entry> found = TableFixture.salvage(file, 1, written, losses);
+
+        long lost = intact.reader().entries(0);
+        assertThat(found).isEqualTo(records.subList((int) lost, records.size()));
+        assertThat(losses)
+                .filteredOn(loss -> loss.operations() != 0)
+                .map(Loss::operations)
+                .containsExactly(lost);
+    }
+
     /** With every value corrupt, whatever reads one fails. */
     @ParameterizedTest
     @ValueSource(ints = {20, 600, 5_000, 100_000, 2 << 20})
@@ -211,12 +231,13 @@ class PieceTableTest {
         assertThat(TableFixture.all(table.cursor(null, null, false))).isEqualTo(records);
         assertThat(tables.cache.stats().bytes()).isZero();
 
-        for (int pass = 0; pass < 4; pass++) {
+        for (int pass = 0; pass < 5; pass++) {
             assertThat(TableFixture.all(table.cursor(null, null, true)))
                     .isEqualTo(records.reversed());
         }
 
-        assertThat(tables.cache.stats().hits()).isGreaterThan(table.footer().pieces() / 2);
+        // The cache is asked once for each group of eight pieces.
+        assertThat(tables.cache.stats().hits()).isGreaterThan(table.footer().pieces() / 8);
     }
 
     /** The number of pieces is around a power of the index's fan-out. */

@@ -87,7 +87,7 @@ final class Liveness {
                 dead = isDropped ? entry.bytes() : entry.valueBytes();
                 own = own.plus(bytes(entry, dead));
             }
-            if (dead < entry.bytes() && newer.seemsToHide(entry.key(), snapshot)) {
+            if (dead < entry.bytes() && newer.hides(entry.key(), snapshot)) {
                 shadowed = shadowed.plus(bytes(entry, entry.bytes() - dead));
             } else if (dead < entry.bytes()) {
                 survivors.add(dead == 0 ? entry : entry.scaled(1 - (double) dead / entry.bytes()));

@@ -1,0 +1,103 @@
+package dev.logkv.engine.table.piece;
+
+import dev.logkv.LogKVException;
+import dev.logkv.engine.base.cache.CacheEntry;
+import dev.logkv.engine.base.cache.CachedFile;
+import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.serving.CacheMiss;
+import java.io.ByteArrayOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One cursor's visit to eight adjacent pieces. The block cache keeps small pieces in such groups,
+ * so that a scan looks for them only once. Not thread-safe.
+ *
+ * <pre>
+ * group := for each piece the offset u32 of its image, or 0 if it has none; image*      see {@link Rows}
+ * </pre>
+ */
+final class PieceGroup {
+    private static final int BITS = 3;
+    private static final int PIECES = 1 << BITS;
+
+    /** A cursor that asks for this many values would have gained by the block cache. */
+    private static final int ASKED_MANY = 2;
+
+    private final PieceLoader loader;
+    private final PieceIndex index;
+    private final Access access;
+    private final int first;
+    private final @Nullable CacheEntry cached;
+    private int asked;
+
+    /** Looks for the group of a piece. */
+    PieceGroup(PieceLoader loader, PieceIndex index, int piece, Access access) {
+        this.loader = loader;
+        this.index = index;
+        this.access = access;
+        first = piece & -PIECES;
+        cached = loader.find(key(), access);
+    }
+
+    /** Returns the key in the block cache, which is no offset in the file. */
+    private long key() {
+        return Long.MAX_VALUE - first;
+    }
+
+    boolean contains(int piece) {
+        return (piece & -PIECES) == first;
+    }
+
+    /** Returns a piece of this group if it is cached, or null. */
+    @Nullable Rows cached(int piece) {
+        byte[] array = cached == null ? null : cached.sharedArray();
+        if (cached == null || array == null) {
+            return null;
+        }
+        int image =
+                (int)
+                        Layouts.U32_IN_ARRAY.get(
+                                array, cached.start() + (piece - first) * Integer.BYTES);
+        return image == 0 ? null : new Rows(array, cached.start() + image);
+    }
+
+    /** Counts a value that the cursor decodes, and returns whether it has decoded several. */
+    boolean countValue() {
+        return ++asked >= ASKED_MANY;
+    }
+
+    /** Counts a miss of the cache, for a piece of which the cursor has decoded much. */
+    void missed(StoredPiece piece) {
+        if (cached == null) {
+            loader.missed(key(), piece.likelyImageBytes(), PIECES, false, access, this::images);
+        }
+    }
+
+    private byte[] images() {
+        ByteArrayOutputStream images = new ByteArrayOutputStream();
+        byte[] offsets = new byte[PIECES * Integer.BYTES];
+        images.writeBytes(offsets);
+        for (int piece = first; piece < Math.min(first + PIECES, index.pieces()); piece++) {
+            byte[] image = imageOf(piece);
+            if (image != null && images.size() + image.length <= CachedFile.READ_BYTES_MAX) {
+                Layouts.U32_IN_ARRAY.set(offsets, (piece - first) * Integer.BYTES, images.size());
+                images.writeBytes(image);
+            }
+        }
+        byte[] group = images.toByteArray();
+        System.arraycopy(offsets, 0, group, 0, offsets.length);
+        return group;
+    }
+
+    /**
+     * Returns null for a large value, and for a piece that this cursor should not fail or wait for.
+     */
+    private byte @Nullable [] imageOf(int piece) {
+        try {
+            StoredPiece stored = index.load(piece, Access.INDEX, null);
+            return stored.isLarge() ? null : Rows.image(stored);
+        } catch (LogKVException.Corruption | CacheMiss ignored) {
+            return null;
+        }
+    }
+}
