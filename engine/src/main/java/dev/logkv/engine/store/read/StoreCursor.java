@@ -111,11 +111,14 @@ public final class StoreCursor implements SeekableCursor {
      * Ends a call that excludes all others, and completes a close that another thread has begun.
      */
     private void endChange(int stamp) {
-        guard.endChange(stamp);
-        if (closed) {
-            close();
+        try {
+            guard.endChange(stamp);
+            if (closed) {
+                close();
+            }
+        } finally {
+            Reference.reachabilityFence(this);
         }
-        Reference.reachabilityFence(this);
     }
 
     private boolean performMeasured(Move move) {
