@@ -224,7 +224,7 @@ public final class PieceLoader {
             if (isCached(access)) {
                 return load(offset, firstBytes, Access.BULK, scratch);
             }
-            throw mismatch(offset, "keys");
+            throw corruption(offset, "keys");
         }
         byte[] keys =
                 header.has(PieceHeader.KEYS_COMPRESSED)
@@ -250,7 +250,7 @@ public final class PieceLoader {
                 == mapping.get(Layouts.U32, offset + bytes);
     }
 
-    LogKVException.Corruption mismatch(long offset, String part) {
+    LogKVException.Corruption corruption(long offset, String part) {
         MappedReads.settle(); // otherwise a read error would look like corruption
         return new LogKVException.Corruption(
                 name(), offset, "checksum mismatch in the " + part + " of a piece");

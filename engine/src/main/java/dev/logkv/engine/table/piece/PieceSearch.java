@@ -67,7 +67,7 @@ record PieceSearch(PieceLoader loader, TableFooter footer) {
                 from,
                 to - from,
                 _ -> {
-                    throw loader.mismatch(from, "keys");
+                    throw loader.corruption(from, "keys");
                 });
     }
 

@@ -236,7 +236,7 @@ public final class StoredPiece extends PieceKeys {
     private byte @Nullable [] verify() {
         if (!isVerified) {
             if (!matches(access) && !(loader.isCached(access) && matches(Access.BULK))) {
-                throw loader.mismatch(offset(), "values");
+                throw loader.corruption(offset(), "values");
             }
             isVerified = true;
         }

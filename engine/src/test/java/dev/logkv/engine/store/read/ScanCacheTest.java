@@ -119,7 +119,7 @@ class ScanCacheTest {
     }
 
     @Test
-    void scan_corruptBlockBeyondTheLimit_failsOnlyOnceItIsReached(@TempDir Path directory)
+    void scan_corruptValueBeyondTheLimit_failsOnlyOnceItIsReached(@TempDir Path directory)
             throws IOException {
         int corrupt = 150;
         try (LogKV db = LogKV.open(directory)) {
@@ -137,12 +137,13 @@ class ScanCacheTest {
             }
         }
         try (LogKV db = LogKV.open(directory)) {
-            // A scan without a limit bypasses the cache, and shows where the corrupt block begins.
+            // A scan without a limit bypasses the cache, and shows where the corrupt piece begins.
             List<byte[]> intact = new ArrayList<>();
             try (Cursor all = db.scan(Range.all())) {
                 assertThatThrownBy(
                                 () -> {
                                     while (all.next()) {
+                                        assertThat(all.value()).isNotEmpty();
                                         intact.add(all.key());
                                     }
                                 })
