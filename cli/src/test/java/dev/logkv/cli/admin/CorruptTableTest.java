@@ -69,16 +69,23 @@ class CorruptTableTest {
             }
             db.compact();
         }
-        corruptTable(bytes -> new String(bytes, ISO_8859_1).indexOf("k1520"));
+        // Only the first key of a piece is stored whole.
+        String[] key = new String[1];
+        corruptTable(bytes -> {
+            String text = new String(bytes, ISO_8859_1);
+            int at = text.indexOf("k15");
+            key[0] = text.substring(at, at + "k1500".length());
+            return at;
+        });
 
         assertThat(Cli.run("buckets", store).out()).contains("about");
         assertThat(Cli.run("buckets", store, "--exact").exitCode()).isEqualTo(ExitCodes.DAMAGE);
-        assertThat(Cli.run("get", store, "k1520").exitCode()).isEqualTo(ExitCodes.DAMAGE);
-        assertThat(Cli.run("put", store, "k1520", "new").exitCode()).isZero();
+        assertThat(Cli.run("get", store, key[0]).exitCode()).isEqualTo(ExitCodes.DAMAGE);
+        assertThat(Cli.run("put", store, key[0], "new").exitCode()).isZero();
     }
 
     private String corruptTable() throws IOException {
-        return corruptTable(bytes -> bytes.length / 2);
+        return corruptTable(bytes -> bytes.length / 5);
     }
 
     private String corruptTable(ToIntFunction<byte[]> offset) throws IOException {

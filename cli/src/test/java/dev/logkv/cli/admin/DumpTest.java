@@ -57,7 +57,7 @@ class DumpTest {
 
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out())
-                .contains(": table ", "data block", "btc", "4411.99", "every part is intact");
+                .contains(": table ", "piece 0", "btc", "4411.99", "every part is intact");
     }
 
     @Test

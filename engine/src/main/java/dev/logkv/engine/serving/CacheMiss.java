@@ -9,17 +9,26 @@ import java.io.Serial;
  * <p>A read may need several blocks, and a block may be evicted before the retry. So limit the
  * retries, and then read outside {@code CacheOnly}, which also reports any I/O error.
  */
-public abstract class CacheMiss extends RuntimeException {
+public final class CacheMiss extends RuntimeException {
     @Serial private static final long serialVersionUID = 1;
 
-    /** For the engine, and for tests that simulate a miss. */
-    protected CacheMiss() {
+    private final transient Runnable load;
+
+    /**
+     * For the engine, and for tests that simulate a miss.
+     *
+     * @param load must not use a mapping, which may be closed at any time
+     */
+    public CacheMiss(Runnable load) {
         super("the data is not in memory", null, false, false);
+        this.load = load;
     }
 
     /**
      * Reads the missing data into memory, and waits for it. Any thread may call this, at any time.
      * It does nothing if the data cannot be read or is gone, or the store is closed.
      */
-    public abstract void load();
+    public void load() {
+        load.run();
+    }
 }

@@ -7,10 +7,7 @@ import dev.logkv.engine.base.entry.EntryCursor;
 import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.entry.RangeDeletions;
-import dev.logkv.engine.table.format.DeletionsSection;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,28 +20,19 @@ public final class CorruptTable {
     private final Table table;
     private final LogKVException.Corruption cause;
     private final IntactPieces intact;
-    private final List<KeySpan> lost = new ArrayList<>();
+    private final List<KeySpan> lost;
     private final RangeDeletions deletions;
 
     private CorruptTable(Table table, LogKVException.Corruption cause) {
         this.table = table;
         this.cause = cause;
-        RangeDeletions read = MappedReads.settled(() -> readDeletions(table)).orElse(null);
+        RangeDeletions read = table.correctedDeletions();
         this.deletions = read == null ? RangeDeletions.NONE : read;
-        table.readWith(
-                TableSums.rebuildIfCorrupt(
-                        table.bytes(), table.name(), table.footer(), table.body(), _ -> {}),
-                read);
+        table.readWith(new TableSums(table).rebuildIfCorrupt(_ -> {}), read);
         // Find the intact pieces even if lost range tombstones invalidate the whole table. Entries
         // of the bucket catalog stay valid, because no range tombstone ever covers them.
-        this.intact = new IntactPieces(table::reader, table.name(), false, (_, _, _, _, _) -> {});
-        for (IntactPieces.Gap gap : intact.gaps()) {
-            lost.add(table.span(table.reader(), gap.first(), gap.last()));
-        }
-        if (read == null) {
-            lost.clear();
-            lost.add(table.span());
-        }
+        this.intact = new IntactPieces(table, false, (_, _, _, _, _) -> {});
+        this.lost = read == null ? List.of(table.span()) : intact.lostSpans().toList();
     }
 
     /**
@@ -88,16 +76,5 @@ public final class CorruptTable {
     /** Returns a cursor over the intact pieces, starting at a key. It verifies them again. */
     public EntryCursor intactEntries(BucketKey from) {
         return intact.cursor(from);
-    }
-
-    private static Optional<RangeDeletions> readDeletions(Table table) {
-        try {
-            return Optional.of(
-                    RangeDeletions.of(
-                            DeletionsSection.read(
-                                    table.bytes(), table.footer(), table.name(), true)));
-        } catch (LogKVException.Corruption ignored) {
-            return Optional.ofNullable(table.verifiedDeletions());
-        }
     }
 }

@@ -4,9 +4,9 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.EntryCursor;
+import dev.logkv.engine.base.entry.KeySpan;
 import dev.logkv.engine.base.entry.LastKey;
 import dev.logkv.engine.base.entry.Loss;
-import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.Piece;
 import dev.logkv.engine.table.piece.PieceCursor;
@@ -14,7 +14,7 @@ import dev.logkv.engine.table.piece.PieceReader;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +36,9 @@ final class IntactPieces {
     }
 
     /** Consecutive pieces that are not intact, and the problem of the first. */
-    record Gap(int first, int last, LogKVException.Corruption cause) {}
+    private record Gap(int first, int last, LogKVException.Corruption cause) {}
 
-    private final Supplier<PieceReader> readers;
-    private final String name;
+    private final Table table;
     private final BitSet intact = new BitSet();
     private final List<Gap> gaps = new ArrayList<>();
     private final LastKey lastKey = new LastKey();
@@ -52,11 +51,9 @@ final class IntactPieces {
      *     failing
      * @throws LogKVException.Corruption if the index is corrupt
      */
-    IntactPieces(
-            Supplier<PieceReader> readers, String name, boolean losesUnreadable, Visitor visitor) {
-        this.readers = readers;
-        this.name = name;
-        PieceReader reader = readers.get();
+    IntactPieces(Table table, boolean losesUnreadable, Visitor visitor) {
+        this.table = table;
+        PieceReader reader = table.reader();
         for (int piece = 0; piece < reader.pieces(); piece++) {
             long offset = reader.offset(piece);
             try {
@@ -68,10 +65,7 @@ final class IntactPieces {
                 if (!losesUnreadable) {
                     throw e;
                 }
-                lose(
-                        piece,
-                        new LogKVException.Corruption(
-                                name, offset, "it cannot be read: " + e.getMessage()));
+                lose(piece, table.corruption(offset, "it cannot be read: " + e.getMessage()));
             }
         }
     }
@@ -88,8 +82,7 @@ final class IntactPieces {
         for (int entry = 0; cursor.step(); entry++) {
             int order = lastKey.offer(cursor.operation());
             if (order < 0 || (order == 0 && cursor.sequence() >= lastSequence)) {
-                throw new LogKVException.Corruption(
-                        name, reader.offset(number), "a piece is out of order");
+                throw table.corruption(reader.offset(number), "a piece is out of order");
             }
             lastKey.advance();
             lastSequence = cursor.sequence();
@@ -106,18 +99,19 @@ final class IntactPieces {
                         : new Gap(before.first(), piece, before.cause()));
     }
 
-    List<Gap> gaps() {
-        return gaps;
+    /** Returns the key ranges of the pieces that are not intact. */
+    Stream<KeySpan> lostSpans() {
+        return gaps.stream().map(gap -> table.span(table.reader(), gap.first(), gap.last()));
     }
 
-    /**
-     * Returns what a gap loses.
-     *
-     * @param from the key at which the table's live part starts, or null if all of it is live
-     * @param last the upper bound of the table's keys
-     */
-    Loss lossOf(Gap gap, @Nullable BucketKey from, BucketKey last) {
-        PieceReader reader = readers.get();
+    /** Returns what these pieces lose, from a key or from the start. */
+    Stream<Loss> losses(@Nullable BucketKey from) {
+        return gaps.stream().map(gap -> lossOf(gap, from));
+    }
+
+    private Loss lossOf(Gap gap, @Nullable BucketKey from) {
+        PieceReader reader = table.reader();
+        BucketKey last = table.properties().last();
         long operations = 0;
         for (int piece = gap.first(); piece <= gap.last() && operations != Loss.UNKNOWN; piece++) {
             if (from == null || reader.lastPlace(piece, last).compareTo(from) >= 0) {
@@ -126,51 +120,17 @@ final class IntactPieces {
             }
         }
         LogKVException.Corruption cause = gap.cause();
-        return new Loss(
-                cause.file(),
-                cause.offset(),
-                cause.problem(),
-                operations,
-                reader.separator(gap.first()),
-                reader.lastPlace(gap.last(), last));
+        BucketKey first = reader.separator(gap.first());
+        BucketKey end = reader.lastPlace(gap.last(), last);
+        return new Loss(cause.file(), cause.offset(), cause.problem(), operations, first, end);
     }
 
     boolean areSameAs(IntactPieces other) {
         return intact.equals(other.intact);
     }
 
-    /**
-     * Returns a cursor over the intact pieces, from a key or from the start. It verifies them
-     * again.
-     */
+    /** Returns a cursor over the intact pieces from a key, which verifies them again. */
     EntryCursor cursor(@Nullable BucketKey from) {
-        PieceReader reader = readers.get();
-        PieceCursor entries = new PieceCursor(false);
-        return new EntryCursor() {
-            private int piece = -1;
-
-            @Override
-            public boolean next() {
-                while (!entries.step()) {
-                    int next = intact.nextSetBit(piece + 1);
-                    if (next < 0) {
-                        return false;
-                    }
-                    piece = next;
-                    entries.enter(reader.read(piece, Access.BULK), from, null);
-                }
-                return true;
-            }
-
-            @Override
-            public Operation operation() {
-                return entries.operation();
-            }
-
-            @Override
-            public long sequence() {
-                return entries.sequence();
-            }
-        };
+        return new TableCursor(table.reader(), from, null, false, intact::get);
     }
 }

@@ -1,7 +1,6 @@
 package dev.logkv.engine.table;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.base.encoding.Touches;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.table.piece.Access;
@@ -9,7 +8,8 @@ import dev.logkv.engine.table.piece.Locator;
 import dev.logkv.engine.table.piece.Piece;
 import dev.logkv.engine.table.piece.PieceLoader;
 import dev.logkv.engine.table.piece.PieceReader;
-import dev.logkv.engine.table.piece.TableBody;
+import dev.logkv.engine.table.piece.Search;
+import java.util.function.IntPredicate;
 
 /**
  * Looks up single keys in an open {@link Table}. The table's {@link Locator} gives a key's
@@ -25,24 +25,25 @@ public final class PointLookup {
     private static final int ABSENCES_MAX = 64;
 
     private final Table table;
-    private final TableBody body;
     private final PieceLoader loader;
     private final Locator locator;
 
     /** Misses minus hits among the recent calls of {@link #findLast}. Races may lose updates. */
     private int absences;
 
-    PointLookup(Table table, TableBody body, PieceLoader loader) {
+    /** Whether {@link CorruptTable} has found a mismatch, so that gets may bypass the locator. */
+    volatile boolean isKnownCorrupt;
+
+    PointLookup(Table table, PieceLoader loader) {
         this.table = table;
-        this.body = body;
         this.loader = loader;
-        this.locator = body.locator();
+        this.locator = table.locator();
     }
 
     /**
      * Like {@link Table#find}.
      *
-     * @param first the result of {@link #firstPlace}, or {@link #UNPROBED}
+     * @param first the first result of {@link Locator#probe}, or {@link #UNPROBED}
      */
     public long find(
             long hash, long first, int bucket, byte[] key, long sequenceMax, Operation view) {
@@ -53,13 +54,16 @@ public final class PointLookup {
                 if (place == Locator.NOWHERE) {
                     return Table.ABSENT;
                 }
-                found = body.pieceAt(place, view.borrow()).find(bucket, key, sequenceMax, view);
+                found =
+                        table.body()
+                                .pieceAt(place, view.borrow())
+                                .find(bucket, key, sequenceMax, view);
             }
             if (found != Piece.CONTINUED) {
                 return Math.max(found, Table.ABSENT);
             }
         } catch (LogKVException.Corruption cause) {
-            if (!table.isKnownCorrupt()) {
+            if (!isKnownCorrupt) {
                 throw cause;
             }
         }
@@ -72,20 +76,20 @@ public final class PointLookup {
      */
     private long findByIndex(BucketKey key, long sequenceMax, Operation view) {
         PieceReader reader = table.reader();
-        int low = Math.max(0, reader.countBefore(key) - 1);
-        int high = reader.countBefore(key.successor()) - 1;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            boolean isPassed;
-            try {
-                isPassed = findIn(reader, middle, key, sequenceMax, view) == Table.ABSENT;
-            } catch (LogKVException.Corruption ignored) {
-                isPassed = false; // the last read throws if it needs this piece
-            }
-            low = isPassed ? middle + 1 : low;
-            high = isPassed ? high : middle;
-        }
-        return high < 0 ? Table.ABSENT : findIn(reader, high, key, sequenceMax, view);
+        IntPredicate isPassed =
+                piece -> {
+                    try {
+                        return findIn(reader, piece, key, sequenceMax, view) == Table.ABSENT;
+                    } catch (LogKVException.Corruption ignored) {
+                        return false; // the last read throws if it needs this piece
+                    }
+                };
+        int first = Math.max(0, reader.countBefore(key) - 1);
+        int last = reader.countBefore(key.successor()) - 1;
+        return last < 0
+                ? Table.ABSENT
+                : findIn(
+                        reader, Search.firstFailing(first, last, isPassed), key, sequenceMax, view);
     }
 
     private static long findIn(
@@ -117,20 +121,5 @@ public final class PointLookup {
                         : findIn(reader, next - 1, place, sequenceMax, view);
         absences = Math.clamp(absences + (found < 0 ? 1L : -1L), -ABSENCES_MAX, ABSENCES_MAX);
         return found;
-    }
-
-    /** Adds the locator's cache line for a hash to a prefetch batch. */
-    public void prefetchLocator(long hash, Touches batch) {
-        locator.prefetchLine(hash, batch);
-    }
-
-    /** Returns the first place that may have a key, or {@link Locator#NOWHERE}. */
-    public long firstPlace(long hash) {
-        return locator.probe(hash, 0);
-    }
-
-    /** Adds the piece at a place to a prefetch batch. */
-    public void prefetchEntry(long place, Touches batch) {
-        locator.prefetchPiece(place, batch);
     }
 }

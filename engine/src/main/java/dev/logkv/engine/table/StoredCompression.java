@@ -2,6 +2,7 @@ package dev.logkv.engine.table;
 
 import dev.logkv.Compression;
 import dev.logkv.engine.base.encoding.Envelope;
+import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.table.format.TableFiles;
@@ -27,9 +28,27 @@ public final class StoredCompression {
 
     private StoredCompression() {}
 
-    /** Returns the compression of a store's directory. It reads only the ends of the tables. */
+    /**
+     * Returns the compression of a store's directory. It reads only the footers, and skips tables
+     * that are unfinished or corrupt, or that a running writer has just deleted.
+     */
     public static Compression of(Directory directory) throws IOException {
-        return of(intactTables(directory));
+        List<Found> tables = new ArrayList<>();
+        MemorySegment footer = MemorySegment.ofArray(new byte[TableFooter.BYTES]);
+        for (String name : directory.list()) {
+            OptionalLong number = TableFiles.number(name);
+            try (StoreFile file = number.isPresent() ? directory.openIfPresent(name) : null) {
+                if (file != null
+                        && file.read(Math.max(0, file.size() - TableFooter.BYTES), footer)
+                                == TableFooter.BYTES
+                        && Envelope.isIntact(footer)
+                        && Envelope.isOfKind(footer, Envelope.KIND_TABLE_FOOTER)) {
+                    byte id = footer.get(Layouts.U8, TableFooter.COMPRESSION);
+                    tables.add(new Found(number.getAsLong(), Envelope.version(footer), id));
+                }
+            }
+        }
+        return of(tables);
     }
 
     /**
@@ -45,24 +64,5 @@ public final class StoredCompression {
                         && newest.compression() == 0
                 ? Compression.NONE
                 : Compression.LZ4;
-    }
-
-    /**
-     * Reads the compression of each table in a directory. Skips tables that are unfinished or
-     * corrupt, or that a running writer has just deleted.
-     */
-    private static List<Found> intactTables(Directory directory) throws IOException {
-        List<Found> tables = new ArrayList<>();
-        MemorySegment header = MemorySegment.ofArray(new byte[Envelope.BYTES]);
-        for (String name : directory.list()) {
-            OptionalLong number = TableFiles.number(name);
-            try (StoreFile file = number.isPresent() ? directory.openIfPresent(name) : null) {
-                byte id = file == null ? -1 : TableFooter.compressionOf(file);
-                if (file != null && id >= 0 && file.read(0, header) == Envelope.BYTES) {
-                    tables.add(new Found(number.getAsLong(), Envelope.version(header), id));
-                }
-            }
-        }
-        return tables;
     }
 }

@@ -20,6 +20,7 @@ import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableHeader;
 import dev.logkv.engine.table.format.TableProperties;
 import dev.logkv.engine.table.legacy.LegacyBody;
+import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.CurrentBody;
 import dev.logkv.engine.table.piece.Locator;
 import dev.logkv.engine.table.piece.PieceLoader;
@@ -32,8 +33,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,33 +50,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Table {
 
-    /**
-     * Returned by {@link #find} if the table has no entry for the key that is visible to the
-     * reader.
-     */
+    /** Returned by {@link #find} if the reader sees no entry for the key. */
     public static final long ABSENT = -1;
 
-    /**
-     * The number of bytes preloaded from the end of the file. Enough for the footer and the bounds,
-     * unless their keys are unusually long.
-     */
+    /** The end of a file with the footer and the bounds, unless their keys are unusually long. */
     private static final int END_BYTES = 4 << 10;
 
-    private final MemorySegment bytes;
     private final long number;
-    private final String name;
     private final UUID storeId;
     private final TableFooter footer;
-    private final boolean hasRangeDeletions;
     private final CachedFile file;
     private final PieceLoader loader;
     private final TableBody body;
     private final PointLookup lookup;
-
-    /**
-     * Whether {@link CorruptTable} has found a mismatch, after which gets may bypass the locator.
-     */
-    private volatile boolean isKnownCorrupt;
 
     /** Replaces an index that is corrupt. */
     private volatile @Nullable RebuiltIndex rebuilt;
@@ -83,32 +70,14 @@ public final class Table {
     /** Read on first use. Racing threads may each read them. */
     private volatile @Nullable RangeDeletions deletions;
 
-    private Table(
-            MemorySegment bytes,
-            String name,
-            long number,
-            @Nullable UUID storeId,
-            @Nullable Residency residency,
-            boolean fresh) {
-        this.bytes = bytes;
-        this.file = new CachedFile(residency, name, bytes);
+    Table(CachedFile file, long number, UUID storeId, TableFooter footer) {
+        this.file = file;
         this.number = number;
-        this.name = name;
-        UUID foundId = TableHeader.check(bytes, name, number);
-        if (storeId != null && !foundId.equals(storeId)) {
-            throw new LogKVException.Corruption(
-                    name, 0, "it belongs to store %s, not %s".formatted(foundId, storeId));
-        }
-        this.footer = TableFooter.read(bytes, name, foundId, number);
-        this.storeId = foundId;
-        this.hasRangeDeletions = footer.properties().rangeDeletions() > 0;
-        this.loader = new PieceLoader(file, number, footer, fresh);
-        this.body = bodyOf(loader, footer);
-        this.lookup = new PointLookup(this, body, loader);
-    }
-
-    static TableBody bodyOf(PieceLoader loader, TableFooter footer) {
-        return footer.isLegacy() ? new LegacyBody(loader, footer) : new CurrentBody(loader, footer);
+        this.storeId = storeId;
+        this.footer = footer;
+        loader = new PieceLoader(file, number, footer);
+        body = footer.isLegacy() ? new LegacyBody(loader, footer) : new CurrentBody(loader, footer);
+        lookup = new PointLookup(this, loader);
     }
 
     /**
@@ -130,47 +99,16 @@ public final class Table {
             Arena arena,
             @Nullable Residency residency)
             throws IOException {
-        return open(directory, number, storeId, arena, residency, false);
-    }
-
-    /**
-     * Opens a table that this process has just written and synced. Its pages are still in the page
-     * cache, so they need no loading.
-     */
-    public static Table openFresh(
-            Directory directory, long number, UUID storeId, Arena arena, Residency residency)
-            throws IOException {
-        return open(directory, number, storeId, arena, residency, true);
-    }
-
-    private static Table open(
-            Directory directory,
-            long number,
-            @Nullable UUID storeId,
-            Arena arena,
-            @Nullable Residency residency,
-            boolean fresh)
-            throws IOException {
         try (StoreFile file = directory.open(TableFiles.name(number))) {
-            readEnds(file);
+            // Load only the two ends. A page fault in the mapping would read ahead up to megabytes.
+            MemorySegment page = MemorySegment.ofArray(new byte[END_BYTES]);
+            file.read(0, page.asSlice(0, TableHeader.BYTES));
+            file.read(Math.max(0, file.size() - END_BYTES), page);
             MemorySegment bytes = file.map(file.size(), false, arena);
-            try {
-                return MappedReads.settled(
-                        () -> new Table(bytes, file.name(), number, storeId, residency, fresh));
-            } catch (InternalError e) {
-                throw new IOException("cannot read " + file.name(), e);
-            }
+            return MappedReads.settled(() -> of(bytes, file.name(), number, storeId, residency));
+        } catch (InternalError e) {
+            throw new IOException("cannot read " + TableFiles.name(number), e);
         }
-    }
-
-    /**
-     * Loads only the two ends of a file into the page cache. A page fault in the mapping would read
-     * ahead up to megabytes, for every table of a store that is being opened.
-     */
-    private static void readEnds(StoreFile file) throws IOException {
-        MemorySegment page = MemorySegment.ofArray(new byte[END_BYTES]);
-        file.read(0, page.asSlice(0, TableHeader.BYTES));
-        file.read(Math.max(0, file.size() - END_BYTES), page);
     }
 
     /** Opens a table whose file is already mapped. The file may have any name. */
@@ -180,16 +118,23 @@ public final class Table {
             long number,
             @Nullable UUID storeId,
             @Nullable Residency residency) {
-        return new Table(bytes, name, number, storeId, residency, false);
+        UUID found = TableHeader.check(bytes, name, number, storeId);
+        TableFooter footer = TableFooter.read(bytes, name, found, number);
+        return new Table(new CachedFile(residency, name, bytes), number, found, footer);
+    }
+
+    /** Returns this table, which has just been written, so that its pages need no loading. */
+    public Table fresh() {
+        loader.assumeLoaded();
+        return this;
     }
 
     public long number() {
         return number;
     }
 
-    /** Returns the file's name. */
     public String name() {
-        return name;
+        return file.name();
     }
 
     public UUID storeId() {
@@ -198,7 +143,7 @@ public final class Table {
 
     /** Returns whether the table has any {@link #rangeDeletions}. Most tables have none. */
     public boolean hasRangeDeletions() {
-        return hasRangeDeletions;
+        return properties().rangeDeletions() > 0;
     }
 
     public TableProperties properties() {
@@ -223,10 +168,7 @@ public final class Table {
         return !footer.isLegacy() && footer.compression() == settings.compression();
     }
 
-    /**
-     * Returns the seed of {@link dev.logkv.engine.base.encoding.KeyHash} for the hashes that {@link
-     * #find} takes.
-     */
+    /** Returns the seed of the {@link KeyHash} that {@link #find} takes. */
     public long hashSeed() {
         return footer.hashSeed();
     }
@@ -243,28 +185,37 @@ public final class Table {
         return lookup.find(hash, PointLookup.UNPROBED, bucket, key, sequenceMax, view);
     }
 
-    /** Returns the point lookup of this table. */
     public PointLookup lookup() {
         return lookup;
     }
 
-    /** Returns the range deletions. */
+    public Locator locator() {
+        return body.locator();
+    }
+
     public RangeDeletions rangeDeletions() {
         RangeDeletions known = deletions;
         if (known == null) {
             file.load(footer.deletions().offset(), footer.deletions().bytes());
-            known =
-                    footer.deletions().bytes() == 0
-                            ? RangeDeletions.NONE
-                            : RangeDeletions.of(DeletionsSection.read(bytes, footer, name, false));
+            known = readDeletions(false);
             deletions = known;
         }
         return known;
     }
 
-    /** Returns the copy of the range deletions that was verified earlier, or null. */
-    @Nullable RangeDeletions verifiedDeletions() {
-        return deletions;
+    private RangeDeletions readDeletions(boolean corrects) {
+        return footer.deletions().bytes() == 0
+                ? RangeDeletions.NONE
+                : RangeDeletions.of(DeletionsSection.read(bytes(), footer, name(), corrects));
+    }
+
+    /** Reads the range deletions again, correcting a flipped bit. Returns null if they are lost. */
+    @Nullable RangeDeletions correctedDeletions() {
+        try {
+            return readDeletions(true);
+        } catch (LogKVException.Corruption ignored) {
+            return deletions;
+        }
     }
 
     /**
@@ -275,31 +226,18 @@ public final class Table {
      */
     public TableCursor cursor(@Nullable BucketKey from, @Nullable BucketKey to, boolean reversed) {
         // A bound that all keys meet needs no search.
-        return new TableCursor(
-                reader(),
-                from == null || from.compareTo(properties().first()) <= 0 ? null : from,
-                to == null || to.compareTo(properties().last()) > 0 ? null : to,
-                reversed,
-                false);
+        BucketKey lower = from == null || from.compareTo(properties().first()) <= 0 ? null : from;
+        BucketKey upper = to == null || to.compareTo(properties().last()) > 0 ? null : to;
+        return new TableCursor(reader(), lower, upper, reversed, null);
     }
 
-    /**
-     * Returns a cursor for a compaction, which reads from a key to the end. It loads data into the
-     * page cache before accessing it, whether or not memory is scarce. The pages may have been
-     * evicted, and a thread in a page fault delays the garbage collector's safepoint, and with it
-     * all other threads.
-     *
-     * @param from the lower bound, inclusive, or null for none
-     */
+    /** Returns a cursor with {@link Access#BULK} from a key, or from the start, to the end. */
     public TableCursor cursorForCompaction(@Nullable BucketKey from) {
         loader.beginBulk();
-        return new TableCursor(reader(), from, null, false, true);
+        return new TableCursor(reader(), from, null, false, _ -> true);
     }
 
-    /**
-     * Estimates the number of operations in a key range. The resolution is one piece, typically
-     * dozens of operations.
-     */
+    /** Estimates the number of operations in a key range, by counting pieces. */
     public double estimateCount(BucketKey from, BucketKey to) {
         if (from.compareTo(properties().last()) > 0 || to.compareTo(properties().first()) <= 0) {
             return 0;
@@ -314,109 +252,64 @@ public final class Table {
     /** Returns up to {@code count} evenly spaced keys, starting at the beginning of the table. */
     public Stream<BucketKey> places(int count) {
         PieceReader index = reader();
-        int pieces = index.pieces();
-        return IntStream.range(0, Math.min(count, pieces))
-                .mapToObj(
-                        i -> index.separator((int) ((long) pieces * i / Math.min(count, pieces))));
+        int taken = Math.min(count, index.pieces());
+        return LongStream.range(0, taken)
+                .mapToObj(i -> index.separator((int) (index.pieces() * i / taken)));
     }
 
-    /**
-     * Reads the entire file and verifies every byte, the order of the entries, and that the locator
-     * points to them. Takes as long as reading the file, and needs memory for only one piece.
-     *
-     * @throws LogKVException.Corruption if anything differs from what a correct writer produces
-     */
+    /** Runs a {@link TableInspection}, and throws the first corruption that it finds. */
     public void verify() {
-        inspect(
-                null,
-                separated -> {},
-                problem -> {
-                    throw new LogKVException.Corruption(
-                            problem.file(), problem.offset(), problem.problem());
-                },
-                bytesDone -> {});
+        Consumer<Loss> fail =
+                loss -> {
+                    throw corruption(loss.offset(), loss.problem());
+                };
+        var _ = new TableInspection(this, null, _ -> {}, fail).run(_ -> {});
     }
 
-    /**
-     * Reads the entire file and verifies its checksums. Much faster than {@link #verify}, which
-     * also checks each entry.
-     *
-     * @throws LogKVException.Corruption if anything has changed since the table was written
-     */
+    /** Verifies only the checksums of the entire file, which is much faster. */
     public void checkSums() {
-        MappedReads.settled(() -> {
-            TableSums.check(this);
-            return this;
-        });
+        new TableSums(this).check();
     }
 
     /** Returns an incremental checksum verifier of the file, for the background scrub. */
     public FileSweep sweep() {
-        return new TableSweep(this);
+        return new TableSums(this);
     }
 
-    /**
-     * The numbers of readable entries in a table.
-     *
-     * @param before entries before the key at which the table's live part starts
-     * @param after entries at or after that key
-     */
-    public record Entries(long before, long after) {}
+    /** Verifies the locator, and returns the number of its slots that are in use. */
+    long usedSlots() {
+        return LongStream.range(0, footer.locatorLines()).map(locator()::usedSlots).sum();
+    }
 
-    /**
-     * Like {@link #verify}, but reports corruption and continues.
-     *
-     * @param place the key at which the table's live part starts, or null if all of it is live
-     * @param separated receives the operations at or after that key whose values are in the value
-     *     log
-     * @param problems receives each corrupt part once, with the data that it makes unreadable
-     * @param progress receives the number of bytes read so far
-     */
-    public Entries inspect(
-            @Nullable BucketKey place,
-            Consumer<? super Operation> separated,
-            Consumer<Loss> problems,
-            LongConsumer progress) {
-        return new TableInspection(this, place, separated, problems).run(progress);
+    LogKVException.Corruption corruption(long offset, String problem) {
+        return new LogKVException.Corruption(name(), offset, problem);
     }
 
     /** Returns the key range that the entries and range deletions may cover. */
     public KeySpan span() {
-        return span(properties().first(), properties().last(), Long.MAX_VALUE);
+        return span(properties().first(), properties().last(), () -> Long.MAX_VALUE);
     }
 
-    /**
-     * Returns the key range of the piece that a cursor of this table is in, or has failed to enter.
-     */
+    /** Returns the key range of the piece that a cursor is in, or has failed to enter. */
     public KeySpan spanAt(TableCursor cursor) {
-        return span(cursor.reader(), cursor.piece(), cursor.piece());
+        return span(cursor.reader, cursor.piece, cursor.piece);
     }
 
     /** Returns the key range of consecutive pieces. */
     KeySpan span(PieceReader reader, int first, int last) {
-        BucketKey from = BucketKey.later(reader.separator(first), properties().first());
-        BucketKey to = reader.lastPlace(last, properties().last());
-        try {
-            return span(
-                    from,
-                    to,
-                    last + 1 < reader.pieces() ? reader.place(last + 1, 0) : Long.MAX_VALUE);
-        } catch (LogKVException.Corruption ignored) {
-            return KeySpan.closed(from, to);
-        }
+        return span(
+                BucketKey.later(reader.separator(first), properties().first()),
+                reader.lastPlace(last, properties().last()),
+                () -> last + 1 < reader.pieces() ? reader.place(last + 1, 0) : Long.MAX_VALUE);
     }
 
-    /**
-     * Returns a key range that includes its upper bound, unless the locator has it at no place
-     * before one.
-     */
-    private KeySpan span(BucketKey from, BucketKey to, long placesEnd) {
+    /** Returns a range without its upper bound if the locator has that at no place before one. */
+    private KeySpan span(BucketKey from, BucketKey to, LongSupplier placesEnd) {
         try {
             // The first match suffices, because further matches never have lower places.
-            long place = lookup.firstPlace(KeyHash.of(hashSeed(), to.bucket(), to.key()));
-            return place != Locator.NOWHERE && place < placesEnd
-                    ? KeySpan.closed(from, to)
-                    : new KeySpan(from, to);
+            long place = locator().probe(KeyHash.of(hashSeed(), to.bucket(), to.key()), 0);
+            boolean hasBound = place != Locator.NOWHERE && place < placesEnd.getAsLong();
+            return hasBound ? KeySpan.closed(from, to) : new KeySpan(from, to);
         } catch (LogKVException.Corruption ignored) {
             return KeySpan.closed(from, to);
         }
@@ -431,22 +324,15 @@ public final class Table {
     void readWith(@Nullable RebuiltIndex index, @Nullable RangeDeletions rangeDeletions) {
         rebuilt = index;
         deletions = rangeDeletions;
-        isKnownCorrupt = true;
-    }
-
-    boolean isKnownCorrupt() {
-        return isKnownCorrupt;
+        lookup.isKnownCorrupt = true;
     }
 
     /** Returns the mapping of the entire file. */
     public MemorySegment bytes() {
-        return bytes;
+        return file.mapping();
     }
 
-    /**
-     * Closes the file descriptor used for reads that bypass the mapping. The mapping stays open
-     * until its arena is closed. Called by the arena's owner.
-     */
+    /** Releases the file's descriptors and memory. The mapping lasts as long as its arena. */
     public void close() {
         file.close();
     }

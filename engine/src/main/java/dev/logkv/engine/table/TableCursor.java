@@ -9,6 +9,7 @@ import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.Piece;
 import dev.logkv.engine.table.piece.PieceCursor;
 import dev.logkv.engine.table.piece.PieceReader;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableCursor implements EntryCursor {
 
-    /**
-     * How far from a seek a scan reads as a get does. After that, it counts as long, and reads
-     * ahead.
-     */
+    /** How far from a seek a scan reads as a get does. After that, it reads ahead. */
     private static final int NEARBY_BYTES_MAX = 12 << 10;
 
-    private final PieceReader reader;
+    final PieceReader reader;
     private final PieceCursor entries;
     private final boolean reversed;
-    private final boolean isBulk;
+
+    /** The pieces to read with {@link Access#BULK}, or null to read all in the usual way. */
+    private final @Nullable IntPredicate bulk;
 
     /** The bound at which the scan starts, or null if it does not apply to the remaining pieces. */
     private @Nullable BucketKey start;
@@ -38,7 +38,7 @@ public final class TableCursor implements EntryCursor {
     private final @Nullable BucketKey stop;
 
     /** The piece that the cursor is in if {@link #isEntered}, and otherwise the next to enter. */
-    private int piece;
+    int piece;
 
     private boolean isEntered;
 
@@ -51,21 +51,17 @@ public final class TableCursor implements EntryCursor {
      */
     private long nearbyBytes;
 
-    /**
-     * Creates a cursor over a key range. A null bound leaves that end of the range open.
-     *
-     * @param isBulk whether to read with {@link Access#BULK}
-     */
+    /** Creates a cursor over a key range. A null bound leaves that end of the range open. */
     TableCursor(
             PieceReader reader,
             @Nullable BucketKey from,
             @Nullable BucketKey to,
             boolean reversed,
-            boolean isBulk) {
+            @Nullable IntPredicate bulk) {
         this.reader = reader;
         this.entries = new PieceCursor(reversed);
         this.reversed = reversed;
-        this.isBulk = isBulk;
+        this.bulk = bulk;
         start = reversed ? to : from;
         stop = reversed ? from : to;
         piece = start != null ? pieceFor(start) : reversed ? reader.pieces() - 1 : 0;
@@ -84,7 +80,11 @@ public final class TableCursor implements EntryCursor {
             if (isAtLastPiece || piece < 0 || piece >= reader.pieces()) {
                 return false;
             }
-            enter();
+            if (bulk == null || bulk.test(piece)) {
+                enter();
+            } else {
+                leave();
+            }
         }
         return true;
     }
@@ -95,16 +95,10 @@ public final class TableCursor implements EntryCursor {
     }
 
     private void enter() {
+        Access access = nearbyBytes < NEARBY_BYTES_MAX ? Access.NEARBY : Access.SEQUENTIAL;
         Piece read;
         try {
-            read =
-                    reader.read(
-                            piece,
-                            isBulk
-                                    ? Access.BULK
-                                    : nearbyBytes < NEARBY_BYTES_MAX
-                                            ? Access.NEARBY
-                                            : Access.SEQUENTIAL);
+            read = reader.read(piece, bulk != null ? Access.BULK : access);
         } catch (LogKVException.Corruption cause) {
             if (stop == null || isBeforeStop(stop)) {
                 throw cause;
@@ -119,9 +113,7 @@ public final class TableCursor implements EntryCursor {
         isEntered = true;
     }
 
-    /**
-     * Returns whether, by the index, the current piece may have keys within the scan's last bound.
-     */
+    /** Returns whether, by the index, the current piece may have keys before the scan stops. */
     private boolean isBeforeStop(BucketKey bound) {
         return reversed
                 ? reader.lastPlace(piece, bound).compareTo(bound) >= 0
@@ -133,10 +125,7 @@ public final class TableCursor implements EntryCursor {
         return isEntered && entries.hasMoved();
     }
 
-    /**
-     * Skips the rest of the current piece. If entering a piece has just failed, skips that whole
-     * piece.
-     */
+    /** Skips the rest of the current piece, or all of one that it has failed to enter. */
     public void leave() {
         entries.leave();
         isEntered = false;
@@ -144,19 +133,9 @@ public final class TableCursor implements EntryCursor {
         piece += reversed ? -1 : 1;
     }
 
-    /**
-     * Returns the inclusive upper bound of the current piece's keys, given the table's upper bound.
-     */
+    /** Returns the inclusive upper bound of the current piece's keys, given the table's. */
     public BucketKey lastPlaceOfPiece(BucketKey lastOfTable) {
         return reader.lastPlace(piece, lastOfTable);
-    }
-
-    PieceReader reader() {
-        return reader;
-    }
-
-    int piece() {
-        return piece;
     }
 
     /**

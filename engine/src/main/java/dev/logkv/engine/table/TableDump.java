@@ -20,25 +20,13 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
-import java.util.UUID;
-import java.util.stream.LongStream;
 
 /**
  * Prints a table as text: its properties, its pieces with their entries, its locator and its range
  * deletions. Everything printed has been verified; at a corrupt part, the output ends with an
  * error.
  */
-public final class TableDump {
-
-    private final DumpText out;
-    private final Table table;
-    private final TableFooter footer;
-
-    private TableDump(Appendable out, Table table) {
-        this.out = new DumpText(out);
-        this.table = table;
-        this.footer = table.footer();
-    }
+public record TableDump(DumpText out, Table table, TableFooter footer) {
 
     /**
      * Prints a table.
@@ -50,11 +38,9 @@ public final class TableDump {
     public static void dump(StoreFile file, Appendable out) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = file.map(file.size(), false, arena);
-            boolean hasHeader = bytes.byteSize() >= Envelope.BYTES;
-            long number = hasHeader ? Envelope.fileNumber(bytes) : 0;
-            UUID storeId = hasHeader ? Envelope.storeId(bytes) : new UUID(0, 0);
-            Table table = Table.of(bytes, file.name(), number, storeId, null);
-            new TableDump(out, table).dump(bytes);
+            long number = bytes.byteSize() >= Envelope.BYTES ? Envelope.fileNumber(bytes) : 0;
+            Table table = Table.of(bytes, file.name(), number, null, null);
+            new TableDump(new DumpText(out), table, table.footer()).dump();
             table.verify();
             out.append("every part is intact\n");
         } catch (InternalError e) {
@@ -62,11 +48,9 @@ public final class TableDump {
         }
     }
 
-    private void dump(MemorySegment bytes) throws IOException {
-        out.line(
-                "%s: table %d, format version %d",
-                table.name(), table.number(), Envelope.version(bytes));
-        out.line("  store            %s", Envelope.storeId(bytes));
+    private void dump() throws IOException {
+        out.line("%s: table %d, format version %d", table.name(), table.number(), footer.version());
+        out.line("  store            %s", table.storeId());
         properties(table.properties());
         out.line(
                 "  data             %,d pieces, %,d keys, %s",
@@ -83,11 +67,7 @@ public final class TableDump {
         }
         out.line(
                 "%,12d  locator, %,d lines, %,d slots used",
-                footer.locatorOffset(),
-                footer.locatorLines(),
-                LongStream.range(0, footer.locatorLines())
-                        .map(table.body().locator()::usedSlots)
-                        .sum());
+                footer.locatorOffset(), footer.locatorLines(), table.usedSlots());
         out.line("%,12d  index, %,d bytes", footer.index().offset(), footer.index().bytes());
         out.line(
                 "%,12d  range deletions, %,d bytes",
@@ -136,7 +116,7 @@ public final class TableDump {
         long offset = reader.offset(number);
         Piece piece = reader.read(number, Access.BULK);
         piece.check();
-        if (previousEnd >= 0 && previousEnd < offset) {
+        if (previousEnd < offset) {
             DictionarySection.check(table.bytes(), previousEnd, offset, table.name());
             out.line("%,12d  dictionary, two copies, %,d bytes", previousEnd, offset - previousEnd);
         }

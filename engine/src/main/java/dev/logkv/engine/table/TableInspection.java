@@ -10,12 +10,10 @@ import dev.logkv.engine.base.entry.ValuePointer;
 import dev.logkv.engine.table.format.PropertiesTally;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableProperties;
-import dev.logkv.engine.table.piece.Locator;
 import dev.logkv.engine.table.piece.PieceReader;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>The stored properties match the entries.
  * </ul>
  */
-final class TableInspection {
+public final class TableInspection {
+
+    /** The numbers of readable entries before a table's live part, and in it. */
+    public record Entries(long before, long after) {}
+
     private final Table table;
     private final TableFooter footer;
     private final @Nullable BucketKey cutFrom;
@@ -52,9 +54,9 @@ final class TableInspection {
      * @param cutFrom the key at which the table's live part starts, or null if all of it is live
      * @param separated receives the operations at or after that key whose values are in the value
      *     log
-     * @param problems receives each problem; it may throw to end the inspection
+     * @param problems receives each corrupt part once, with the data that it makes unreadable
      */
-    TableInspection(
+    public TableInspection(
             Table table,
             @Nullable BucketKey cutFrom,
             Consumer<? super Operation> separated,
@@ -66,26 +68,17 @@ final class TableInspection {
         this.problems = problems;
     }
 
-    /** Inspects the entire table; returns the numbers of readable entries. */
-    Table.Entries run(LongConsumer progress) {
+    /** Inspects the entire table, and reports the number of bytes read so far to a listener. */
+    public Entries run(LongConsumer progress) {
         if (attempt(() -> footer.index().check(table.bytes(), table.name()))) {
-            isLocatorIntact =
-                    attempt(() ->
-                            slots =
-                                    LongStream.range(0, footer.locatorLines())
-                                            .map(locator()::usedSlots)
-                                            .sum());
+            isLocatorIntact = attempt(() -> slots = table.usedSlots());
             attempt(() -> pieces(progress));
         }
         attempt(table::rangeDeletions);
         if (isWhole) {
             attempt(this::totals);
         }
-        return new Table.Entries(entriesBefore, entriesAfter);
-    }
-
-    private Locator locator() {
-        return table.body().locator();
+        return new Entries(entriesBefore, entriesAfter);
     }
 
     /**
@@ -111,47 +104,34 @@ final class TableInspection {
 
     private void pieces(LongConsumer progress) {
         // The pieces report what a corrupt dictionary makes unreadable.
-        TableSums.checkGaps(
-                table.bytes(),
-                table.name(),
-                footer,
-                table.body().reader(),
-                problem -> report(Loss.harmless(problem)));
-        var pieces =
-                new IntactPieces(
-                        table.body()::reader,
-                        table.name(),
-                        false,
-                        (reader, piece, entry, cursor, isNewest) -> {
-                            if (entry == 0) {
-                                checkIndex(reader, piece, BucketKey.of(cursor.operation()));
-                                progress.accept(reader.offset(piece) + reader.storedBytes(piece));
-                            }
-                            if (entry >= reader.entries(piece)) {
-                                throw corruption(
-                                        reader.offset(piece),
-                                        "a piece has more entries than the index says");
-                            }
-                            entry(
-                                    cursor.operation(),
-                                    cursor.sequence(),
-                                    isNewest,
-                                    reader.place(piece, entry));
-                        });
-        pieces.gaps()
-                .forEach(gap -> report(pieces.lossOf(gap, cutFrom, footer.properties().last())));
+        new TableSums(table).checkGaps(problem -> report(Loss.harmless(problem)));
+        IntactPieces.Visitor visitor =
+                (reader, piece, entry, cursor, isNewest) -> {
+                    long offset = reader.offset(piece);
+                    if (entry == 0) {
+                        checkIndex(reader, piece, BucketKey.of(cursor.operation()));
+                        progress.accept(offset + reader.storedBytes(piece));
+                    }
+                    if (entry >= reader.entries(piece)) {
+                        throw table.corruption(
+                                offset, "a piece has more entries than the index says");
+                    }
+                    long place = reader.place(piece, entry);
+                    entry(cursor.operation(), cursor.sequence(), isNewest, place);
+                };
+        new IntactPieces(table, false, visitor).losses(cutFrom).forEach(this::report);
     }
 
     private void checkIndex(PieceReader reader, int piece, BucketKey firstKey) {
         BucketKey separator = reader.separator(piece);
         if ((last != null && last.compareTo(separator) > 0) || separator.compareTo(firstKey) > 0) {
-            throw corruption(
+            throw table.corruption(
                     reader.offset(piece),
                     "the piece's separator is not between its first key and the previous one");
         }
         if (table.body().reader().countBefore(separator) > piece
                 || table.body().reader().countBefore(separator.successor()) <= piece) {
-            throw corruption(reader.offset(piece), "the index does not lead to the piece");
+            throw table.corruption(reader.offset(piece), "the index does not lead to the piece");
         }
     }
 
@@ -180,19 +160,19 @@ final class TableInspection {
     /** Checks that the locator leads to a key's newest version before any later entry. */
     private void checkLocated(BucketKey key, long expected) {
         long hash = KeyHash.of(footer.hashSeed(), key.bucket(), key.key());
-        long found = locator().probe(hash, 0);
+        long found = table.locator().probe(hash, 0);
         for (int passed = 1; found >= 0 && found < expected; passed++) {
-            found = locator().probe(hash, passed);
+            found = table.locator().probe(hash, passed);
         }
         if (found != expected) {
-            throw corruption(footer.locatorOffset(), "the locator does not point to " + key);
+            throw table.corruption(footer.locatorOffset(), "the locator does not point to " + key);
         }
     }
 
     private void totals() {
         table.body().sections().forEach(section -> section.check(table.bytes(), table.name()));
         if (slots != keys) {
-            throw corruption(
+            throw table.corruption(
                     footer.locatorOffset(),
                     "the locator has %s slots for %s keys".formatted(slots, keys));
         }
@@ -202,14 +182,10 @@ final class TableInspection {
                         ? null
                         : tally.finish(first, last, deletions, footer.properties().fileBytes());
         if (!footer.properties().equals(found) || keys != footer.keys()) {
-            throw corruption(
+            throw table.corruption(
                     footer.bounds().end(),
                     "the footer records %s, %s keys; the table contains %s, %s keys"
                             .formatted(footer.properties(), footer.keys(), found, keys));
         }
-    }
-
-    private LogKVException.Corruption corruption(long offset, String problem) {
-        return new LogKVException.Corruption(table.name(), offset, problem);
     }
 }

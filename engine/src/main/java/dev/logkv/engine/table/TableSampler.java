@@ -11,6 +11,7 @@ import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.Piece;
 import dev.logkv.engine.table.piece.PieceCursor;
 import dev.logkv.engine.table.piece.PieceReader;
+import dev.logkv.engine.table.piece.Search;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,9 +23,7 @@ import java.util.SplittableRandom;
  */
 public final class TableSampler {
 
-    /**
-     * The values that a table points to are sampled only if they exceed 1/64 of the table's size.
-     */
+    /** The values that a table points to are sampled only if they exceed 1/64 of its size. */
     private static final int NEGLIGIBLE_PART = 64;
 
     /**
@@ -48,7 +47,6 @@ public final class TableSampler {
      * @param piecesRead the number of pieces read to draw the sample
      */
     public record Sample(List<SampledEntry> entries, int piecesRead) {
-
         public static final Sample EMPTY = new Sample(List.of(), 0);
     }
 
@@ -59,7 +57,6 @@ public final class TableSampler {
     private int piecesRead;
 
     private TableSampler(Table table) {
-
         this.footer = table.footer();
         this.index = table.reader();
         this.random = new SplittableRandom(table.hashSeed() ^ table.number());
@@ -98,7 +95,8 @@ public final class TableSampler {
         Strata offsets = new Strata(storedBytes / count, random);
         List<SampledEntry> sample = new ArrayList<>();
         while (offsets.next() < storedBytes) {
-            int piece = pieceAt(start + (long) offsets.next());
+            long offset = start + (long) offsets.next();
+            int piece = Search.firstFailing(1, last + 1, each -> index.offset(each) <= offset) - 1;
             double end = piece == last ? storedBytes : index.offset(piece + 1) - start;
             addFromPiece(piece, offsets.takeBefore(end), weight, sample);
         }
@@ -108,21 +106,6 @@ public final class TableSampler {
     private Piece read(int piece) {
         piecesRead++;
         return index.read(piece, Access.BULK);
-    }
-
-    /** Returns the last piece that starts at or before a file offset, or 0. */
-    private int pieceAt(long offset) {
-        int low = 0;
-        int high = index.pieces() - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (index.offset(middle) <= offset) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
     }
 
     private void addFromPiece(int piece, int count, long weight, List<SampledEntry> sample) {
@@ -152,11 +135,9 @@ public final class TableSampler {
         long total = properties.references().stream().mapToLong(ValueReference::bytes).sum();
         List<SampledEntry> sample = List.of();
         if (total > properties.fileBytes() / NEGLIGIBLE_PART) {
-            for (long pieces = count; sample.isEmpty(); pieces *= GROWTH) {
-                sample = ofValues(count, total, (int) Math.min(pieces, index.pieces()));
-                if (pieces >= index.pieces()) {
-                    break;
-                }
+            for (int pieces = 0; sample.isEmpty() && pieces < index.pieces(); ) {
+                pieces = (int) Math.min(Math.max(count, (long) pieces * GROWTH), index.pieces());
+                sample = ofValues(count, total, pieces);
             }
         }
         return sample;

@@ -37,7 +37,11 @@ class StoreFailureTest extends StoreFailureSuite {
             }
         }
         assertThat(corrupt).isBetween(1, KEYS / 2);
-        assertReply("KEYS *").startsWith("-CORRUPT ").contains(table);
+        // A listing fails only if the corrupt byte is among the keys.
+        assertThat(client.run("KEYS *"))
+                .satisfiesAnyOf(
+                        reply -> assertThat(reply).startsWith("-CORRUPT ").contains(table),
+                        reply -> assertThat(reply.split("key:", -1)).hasSize(KEYS + 1));
         assertReply("KV.PUT bucket key value").isEqualTo("+OK");
     }
 

@@ -93,12 +93,7 @@ public final class ColdStore {
             }
             if (READS.contains(name) && CacheOnly.isActive() && misses.getAsBoolean()) {
                 isBroken = target instanceof Cursor;
-                throw new CacheMiss() {
-                    @Override
-                    public void load() {
-                        load.run();
-                    }
-                };
+                throw new CacheMiss(load);
             }
             if (name.equals("equals")) {
                 return proxy == arguments[0];

@@ -1,8 +1,7 @@
 package dev.logkv.engine.base.cache;
 
-import java.lang.invoke.MethodHandles;
+import dev.logkv.engine.base.encoding.Layouts;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -16,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Entries are appended to a ring of large arrays, the <i>chunks</i>, which are reused oldest
  * first. There is no object per entry, so a high turnover leaves nothing to the garbage collector.
  * A hash table maps a key to its entry's <i>position</i> in the ring. A reader copies the entry,
- * and then checks that the ring has not wrapped over that position. A large entry is a chain of
- * <i>fragments</i> in several chunks.
+ * and then checks that the ring has not wrapped over that position. An entry that exceeds a chunk
+ * has an array of its own, which takes the positions of several.
  *
  * <p>Each writer appends to the chunk of its {@link Lane}, and takes the cache's monitor only to
  * get the next chunk.
  */
-final class BlockCache {
+public final class BlockCache {
     private static final int CHUNK_BITS = 17;
 
     /**
@@ -42,13 +41,10 @@ final class BlockCache {
 
     private static final int LANES_MAX = 2 * Runtime.getRuntime().availableProcessors();
 
-    // A fragment: file i64, offset i64, position of the next fragment i64, length of this and all
-    // following fragments i32, own length i32, bytes.
+    // An entry: file i64, offset i64, length i64, bytes.
     private static final int OFFSET_AT = 8;
-    private static final int NEXT_AT = 16;
-    private static final int REST_AT = 24;
-    private static final int LENGTH_AT = 28;
-    private static final int HEADER_BYTES = 32;
+    private static final int LENGTH_AT = 16;
+    private static final int HEADER_BYTES = 24;
 
     // A slot: the position divided by the alignment, two flags, and 6 bits of the hash.
     private static final int ALIGNMENT = 16;
@@ -65,29 +61,19 @@ final class BlockCache {
     /** The {@link MissHistory} has a slot for each KiB of the cache, up to this many. */
     private static final int HISTORY_SLOTS_MAX = 1 << 16;
 
-    private static final int HISTORY_SLOTS_PER_CHUNK = 128;
-
     /** Entries that fill ten caches reach this many quick misses in a row once in 8,000 reads. */
     private static final int HOT_MISSES = 4;
 
-    private static final VarHandle I64 =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
-    private static final VarHandle I32 =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+    private static final VarHandle I64 = Layouts.U64_IN_ARRAY;
 
     /** How readers use an entry. */
     enum Use {
         COPIED,
 
-        /**
-         * Loaded for a read that missed and will be retried, which then does not count as a hit.
-         */
+        /** Loaded for a read that will be retried, which then does not count as a hit. */
         PREFETCHED,
 
-        /**
-         * Read in place, if it is small. Its chunk is never reused, but left to the garbage
-         * collector.
-         */
+        /** Read in place. Its chunk is never reused, but left to the garbage collector. */
         SHARED
     }
 
@@ -95,7 +81,7 @@ final class BlockCache {
     private static final class Lane {
         byte @Nullable [] chunk;
 
-        /** The position of the next fragment. */
+        /** The position of the next entry. */
         long position;
 
         /** Whether the chunk has a shared entry. */
@@ -182,9 +168,7 @@ final class BlockCache {
         }
         MissHistory known = history;
         if (known == null) {
-            known =
-                    new MissHistory(
-                            Math.min(chunks.length * HISTORY_SLOTS_PER_CHUNK, HISTORY_SLOTS_MAX));
+            known = new MissHistory(Math.min(slotCount(), HISTORY_SLOTS_MAX));
             history = known;
         }
         long hash = hash(file, offset);
@@ -206,53 +190,17 @@ final class BlockCache {
             long position = positionOf(slot);
             byte[] chunk =
                     ((slot ^ hash) & TAG_MASK) == 0 ? chunkWith(position, file, offset) : null;
-            int bytes = chunk == null ? 0 : (int) I32.get(chunk, offsetOf(position) + REST_AT);
+            int bytes =
+                    chunk == null ? 0 : (int) (long) I64.get(chunk, offsetOf(position) + LENGTH_AT);
             if (chunk != null && !isOverwritten(position)) {
                 if ((slot & PREFETCHED) == 0 || !table.compareAndSet(i, slot, slot & ~PREFETCHED)) {
                     hits.increment();
                 }
-                return new CacheEntry(
-                        this,
-                        position,
-                        bytes,
-                        (slot & SHARED) != 0 ? chunk : null,
-                        offsetOf(position) + HEADER_BYTES);
+                int start = offsetOf(position) + HEADER_BYTES;
+                return new CacheEntry(this, position, chunk, start, bytes, (slot & SHARED) != 0);
             }
         }
         return null;
-    }
-
-    /** Implements {@link CacheEntry#copy} for the entry at a position. */
-    boolean copy(long first, int from, byte[] target, int to, int count) {
-        long position = first;
-        for (int passed = 0; passed < from + count; ) {
-            byte[] chunk = chunks[chunkOf(position)];
-            if (chunk == null) {
-                return false;
-            }
-            int at = offsetOf(position);
-            long next = (long) I64.get(chunk, at + NEXT_AT);
-            int length = (int) I32.get(chunk, at + LENGTH_AT);
-            if (isOverwritten(position)) {
-                return false; // the header may be garbage
-            }
-            int start = Math.max(from, passed);
-            int wanted = Math.min(from + count, passed + length) - start;
-            if (wanted > 0) {
-                System.arraycopy(
-                        chunk,
-                        at + HEADER_BYTES + start - passed,
-                        target,
-                        to + start - from,
-                        wanted);
-            }
-            if (isOverwritten(position)) {
-                return false;
-            }
-            passed += length;
-            position = next;
-        }
-        return true;
     }
 
     /**
@@ -270,21 +218,14 @@ final class BlockCache {
     }
 
     /** Returns whether the earlier reads at a position may have seen the bytes of a later entry. */
-    private boolean isOverwritten(long position) {
+    boolean isOverwritten(long position) {
         VarHandle.acquireFence();
         return position < tail;
     }
 
     /** Stores a copy of an entry, unless it is too large. */
     void put(long file, long offset, byte[] bytes, Use use) {
-        if (bytes.length <= entryBytesMax()) {
-            boolean isShared = use == Use.SHARED && bytes.length <= SMALL_ENTRY_BYTES_MAX;
-            long flags = isShared ? SHARED : use == Use.PREFETCHED ? PREFETCHED : 0;
-            publish(file, offset, append(file, offset, bytes, isShared), flags);
-        }
-    }
-
-    private void publish(long file, long offset, long position, long flags) {
+        long position = bytes.length > entryBytesMax() ? 0 : append(file, offset, bytes, use);
         AtomicLongArray table = slots;
         if (position == 0 || table == null) {
             return;
@@ -294,51 +235,36 @@ final class BlockCache {
         int first = firstWay(table, hash);
         int oldest = first;
         for (int i = first + 1; i < first + WAYS; i++) {
-            oldest =
-                    Long.compareUnsigned(table.getOpaque(i), table.getOpaque(oldest)) < 0
-                            ? i
-                            : oldest;
+            boolean isOlder = Long.compareUnsigned(table.getOpaque(i), table.getOpaque(oldest)) < 0;
+            oldest = isOlder ? i : oldest;
         }
+        long flags = use == Use.SHARED ? SHARED : use == Use.PREFETCHED ? PREFETCHED : 0;
         table.setRelease(
                 oldest, ((position / ALIGNMENT) << POSITION_SHIFT) | flags | (hash & TAG_MASK));
     }
 
-    /**
-     * Writes an entry's fragments, the last one first. Returns the position of the first fragment,
-     * or 0 if the cache has lost its capacity.
-     */
-    private long append(long file, long offset, byte[] bytes, boolean isShared) {
-        Lane lane = ownLane();
+    /** Writes an entry, and returns its position, or 0 if the cache has lost its capacity. */
+    private long append(long file, long offset, byte[] bytes, Use use) {
+        int length = HEADER_BYTES + bytes.length;
+        Lane lane = length > CHUNK_BYTES ? new Lane() : ownLane();
         synchronized (lane) {
-            long next = 0;
-            int end = bytes.length;
-            do {
-                int room = CHUNK_BYTES - HEADER_BYTES - offsetOf(lane.position);
-                // Never split a small entry: in a small cache, getting the next chunk could
-                // evict the fragment that was just written.
-                boolean fits = room >= Math.min(end, SMALL_ENTRY_BYTES_MAX);
-                if (lane.chunk == null || !fits || lane.position < tail) {
-                    nextChunk(lane);
-                    room = CHUNK_BYTES - HEADER_BYTES;
-                }
-                byte[] chunk = lane.chunk;
-                if (chunk == null) {
-                    return 0;
-                }
-                int at = offsetOf(lane.position);
-                int length = Math.min(end, room);
-                end -= length;
-                I64.set(chunk, at, file);
-                I64.set(chunk, at + OFFSET_AT, offset);
-                I64.set(chunk, at + NEXT_AT, next);
-                I32.set(chunk, at + REST_AT, bytes.length - end);
-                I32.set(chunk, at + LENGTH_AT, length);
-                System.arraycopy(bytes, end, chunk, at + HEADER_BYTES, length);
-                lane.isShared |= isShared;
-                next = lane.position;
-                lane.position += (HEADER_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
-            } while (end > 0);
-            return next;
+            if (lane.chunk == null
+                    || lane.position < tail
+                    || length > CHUNK_BYTES - offsetOf(lane.position)) {
+                nextChunk(lane, Math.max(length, CHUNK_BYTES));
+            }
+            byte[] chunk = lane.chunk;
+            long position = lane.position;
+            if (chunk == null) {
+                return 0;
+            }
+            I64.set(chunk, offsetOf(position), file);
+            I64.set(chunk, offsetOf(position) + OFFSET_AT, offset);
+            I64.set(chunk, offsetOf(position) + LENGTH_AT, (long) bytes.length);
+            System.arraycopy(bytes, 0, chunk, offsetOf(position) + HEADER_BYTES, bytes.length);
+            lane.isShared |= use == Use.SHARED;
+            lane.position += (length + ALIGNMENT - 1) & -ALIGNMENT;
+            return position;
         }
     }
 
@@ -353,27 +279,29 @@ final class BlockCache {
         return lane;
     }
 
-    /** Gives a lane a new chunk, or none if the cache has no capacity. */
-    private synchronized void nextChunk(Lane lane) {
+    /** Gives a lane a new chunk of some length, or none if the cache lacks the capacity. */
+    private synchronized void nextChunk(Lane lane, int length) {
+        int count = Math.ceilDiv(length, 1 << CHUNK_BITS);
         if (lane.chunk != null && lane.position >= tail && !lane.isShared) {
             inUse.clear(chunkOf(lane.position));
         }
         lane.chunk = null;
         lane.isShared = false;
-        if (chunksMax == 0) {
+        if (chunksMax < count) {
             return;
         }
         if (slots == null) {
-            slots =
-                    new AtomicLongArray(
-                            (int) (((long) chunks.length << CHUNK_BITS) / BYTES_PER_SLOT));
+            slots = new AtomicLongArray(slotCount());
         }
-        byte[] free = isFull() ? evictChunk() : null;
-        byte[] chunk = free != null ? free : new byte[CHUNK_BYTES];
+        byte[] free = null;
+        while (chunkCount() + count > chunksMax) {
+            free = evictChunk();
+        }
+        byte[] chunk = free != null && free.length == length ? free : new byte[length];
         long position = head;
         inUse.set(chunkOf(position));
         chunks[chunkOf(position)] = chunk;
-        head = position + (1L << CHUNK_BITS);
+        head = position + ((long) count << CHUNK_BITS);
         lane.chunk = chunk;
         lane.position = position;
     }
@@ -390,6 +318,10 @@ final class BlockCache {
         byte[] chunk = chunks[index];
         chunks[index] = null;
         return inUse.get(index) ? null : chunk;
+    }
+
+    private int slotCount() {
+        return chunks.length * ((1 << CHUNK_BITS) / BYTES_PER_SLOT);
     }
 
     private long chunkCount() {

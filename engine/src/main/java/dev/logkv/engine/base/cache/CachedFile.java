@@ -1,15 +1,16 @@
 package dev.logkv.engine.base.cache;
 
+import dev.logkv.engine.base.cache.BlockCache.Use;
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.base.encoding.StoredChecksum;
 import dev.logkv.engine.base.fs.PageSize;
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.engine.serving.CacheOnly;
-import java.io.Serial;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ public final class CachedFile {
     private final Descriptor direct = new Descriptor(true);
     private volatile boolean hasDictionaries;
     private volatile boolean isClosed;
+
+    /** The size of the file's {@link SideArray}s. Guarded by this. */
+    private long sideBytes;
 
     /**
      * @param residency the cache state of the file's store, or null to cache nothing and rely on
@@ -78,10 +82,10 @@ public final class CachedFile {
         if (store == null || length > READ_BYTES_MAX) {
             return null;
         }
-        CacheEntry cached = store.shared().blocks().find(id, offset);
-        byte[] bytes = cached == null ? null : cached.toArray();
-        if (bytes != null && bytes.length == length) {
-            return bytes;
+        CacheEntry cached = store.shared.blocks.find(id, offset);
+        CacheEntry copy = cached == null || cached.bytes() != length ? null : cached.stable();
+        if (copy != null) {
+            return copy.array();
         }
         return fetch(store, offset, length, length, read -> StoredChecksum.of(read) == checksum);
     }
@@ -101,13 +105,11 @@ public final class CachedFile {
             long page = (offset + done) & -PAGE_BYTES;
             int from = (int) (offset + done - page);
             int wanted = Math.min(count - done, PAGE_BYTES - from);
-            CacheEntry cached = store.shared().blocks().find(id, page);
+            CacheEntry cached = store.shared.blocks.find(id, page);
             if (cached == null || !cached.copy(from, target, to + done, wanted)) {
-                long end =
-                        Math.min(
-                                (offset + count + PAGE_BYTES - 1) & -PAGE_BYTES,
-                                mapping.byteSize());
-                byte[] pages = fetch(store, page, (int) (end - page), PAGE_BYTES, _ -> true);
+                long end = (offset + count + PAGE_BYTES - 1) & -PAGE_BYTES;
+                int length = (int) (Math.min(end, mapping.byteSize()) - page);
+                byte[] pages = fetch(store, page, length, PAGE_BYTES, _ -> true);
                 if (pages != null) {
                     System.arraycopy(pages, from, target, to + done, count - done);
                 }
@@ -124,96 +126,66 @@ public final class CachedFile {
      */
     private byte @Nullable [] fetch(
             Residency store, long offset, int length, int entryBytes, Predicate<byte[]> isIntact) {
-        store.shared().countMiss();
+        store.shared.misses.increment();
         boolean isResident = isResident(offset, length);
-        boolean isPrefetch = !isResident && CacheOnly.isActive();
-        Supplier<byte @Nullable []> read =
-                () -> {
+        Function<Use, byte @Nullable []> read =
+                use -> {
                     byte[] bytes = new byte[length];
                     boolean isRead =
                             isResident
-                                    ? buffered.read(store.directory(), name, offset, bytes)
-                                    : readFromDisk(
-                                            store,
-                                            offset,
-                                            bytes,
-                                            store.shared().bypassesPageCache(id, offset));
+                                    ? buffered.read(store.directory, name, offset, bytes)
+                                    : readFromDisk(store, offset, bytes, true);
                     if (!isRead || !isIntact.test(bytes)) {
                         return null;
                     }
                     for (int at = 0; at < length; at += entryBytes) {
-                        byte[] entry =
-                                length <= entryBytes
-                                        ? bytes
-                                        : Arrays.copyOfRange(
-                                                bytes, at, Math.min(at + entryBytes, length));
-                        store.shared()
-                                .blocks()
-                                .put(
-                                        id,
-                                        offset + at,
-                                        entry,
-                                        isPrefetch
-                                                ? BlockCache.Use.PREFETCHED
-                                                : BlockCache.Use.COPIED);
+                        int end = Math.min(at + entryBytes, length);
+                        byte[] part =
+                                end - at == length ? bytes : Arrays.copyOfRange(bytes, at, end);
+                        store.shared.blocks.put(id, offset + at, part, use);
                     }
                     return bytes;
                 };
-        if (isPrefetch) {
-            throw new Miss(() -> {
-                var _ = read.get();
+        if (!isResident && CacheOnly.isActive()) {
+            throw new CacheMiss(() -> {
+                var _ = read.apply(Use.PREFETCHED);
             });
         }
-        return read.get();
+        return read.apply(Use.COPIED);
     }
 
-    private boolean readFromDisk(Residency store, long offset, byte[] bytes, boolean triesDirect) {
-        long startNanos = store.shared().beginRead();
+    private boolean readFromDisk(Residency store, long offset, byte[] bytes, boolean isCopied) {
+        boolean triesDirect = isCopied && store.shared.bypassesPageCache(id, offset);
+        long startNanos = store.shared.beginRead();
         boolean isDirect = false;
         try {
-            isDirect = triesDirect && direct.read(store.directory(), name, offset, bytes);
-            return isDirect || buffered.read(store.directory(), name, offset, bytes);
+            isDirect = triesDirect && direct.read(store.directory, name, offset, bytes);
+            return isDirect || buffered.read(store.directory, name, offset, bytes);
         } finally {
             // On average, the pages of a range exceed it by one page.
             boolean isCached = !isDirect || direct.fillsPageCache();
-            store.shared().endRead(startNanos, isCached ? bytes.length + PageSize.bytes() : 0);
+            store.shared.endRead(startNanos, isCached ? bytes.length + PageSize.bytes() : 0);
         }
     }
 
-    /** Returns the decoded form of the part of the file at an offset, or null. */
-    public @Nullable CacheEntry decoded(long offset) {
-        return residency == null ? null : residency.shared().blocks().find(id, ~offset);
-    }
-
-    /**
-     * Counts a miss of {@link #decoded}, and returns whether to {@link #keep} the decoded form.
-     *
-     * @see BlockCache#admits
-     */
-    public boolean admits(long offset, int bytes, int parts, boolean isCostly) {
-        if (residency == null) {
-            return false;
-        }
-        if (!residency.isScarce()) { // otherwise, the read of the stored bytes has counted
-            residency.shared().countMiss();
-        }
-        return residency.shared().blocks().admits(id, offset, bytes, parts, isCostly);
+    /** Returns the decoded form of a part of the file, which never changes, or null. */
+    public @Nullable CacheEntry decoded(long key) {
+        CacheEntry entry = residency == null ? null : residency.shared.blocks.find(id, ~key);
+        return entry == null ? null : entry.stable();
     }
 
     /**
-     * Caches the {@link #decoded} form of the part at an offset. Readers share it in place, unless
-     * memory is scarce: the turnover is then so high that the cache must reuse its arrays.
+     * Counts a miss of {@link #decoded}, and caches the decoded form if the cache {@linkplain
+     * BlockCache#admits admits} it. Readers share it in place, unless memory is scarce: the
+     * turnover is then so high that the cache must reuse its arrays.
      */
-    public void keep(long offset, byte[] decoded) {
+    public void missed(long key, int bytes, int parts, boolean isCostly, Supplier<byte[]> decoder) {
         if (residency != null) {
-            residency
-                    .shared()
-                    .blocks()
-                    .put(
-                            id,
-                            ~offset,
-                            decoded,
-                            isScarce() ? BlockCache.Use.COPIED : BlockCache.Use.SHARED);
+            residency.shared.misses.add(isScarce() ? 0 : 1); // the read of the stored bytes counts
+            BlockCache blocks = residency.shared.blocks;
+            if (blocks.admits(id, key, bytes, parts, isCostly)) {
+                blocks.put(id, ~key, decoder.get(), isScarce() ? Use.COPIED : Use.SHARED);
+            }
         }
     }
 
@@ -244,10 +216,7 @@ public final class CachedFile {
         }
     }
 
-    /**
-     * Takes back a reference to a native dictionary from {@link #dictionary} or {@link
-     * #loadDictionary}.
-     */
+    /** Takes back a reference to a native dictionary. */
     public void release(SharedDictionary dictionary) {
         dictionaries(false).release(dictionary);
     }
@@ -255,7 +224,7 @@ public final class CachedFile {
     private DictionaryCache dictionaries(boolean isOnHeap) {
         return residency == null
                 ? CompressorMemory.UNOWNED
-                : residency.shared().dictionaries(isOnHeap);
+                : residency.shared.dictionaries(isOnHeap);
     }
 
     /**
@@ -269,8 +238,8 @@ public final class CachedFile {
             return;
         }
         if (!CacheOnly.isActive()) {
-            if (store.directory().load(name, mapping, offset, bytes)) {
-                store.shared().evictions().displaced(bytes);
+            if (store.directory.load(name, mapping, offset, bytes)) {
+                store.shared.evictions.displaced(bytes);
             }
         } else if (!isResident(offset, bytes)) {
             throw missOf(offset, bytes);
@@ -278,27 +247,25 @@ public final class CachedFile {
     }
 
     boolean isResident(long offset, long bytes) {
-        return residency == null || residency.directory().isResident(name, mapping, offset, bytes);
+        return residency == null || residency.directory.isResident(name, mapping, offset, bytes);
     }
 
-    /** Returns a miss that loads a range into the page cache. */
+    /** Returns a miss that loads a range into the page cache, by reading it. */
     CacheMiss missOf(long offset, long bytes) {
-        return new Miss(() -> readAndDiscard(offset, bytes));
-    }
-
-    private void readAndDiscard(long offset, long bytes) {
-        byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
-        for (long done = 0; done < bytes; done += piece.length) {
-            long from = offset + Math.min(done, bytes - piece.length);
-            if (residency == null || !readFromDisk(residency, from, piece, false)) {
-                return;
+        return new CacheMiss(() -> {
+            byte[] piece = new byte[(int) Math.min(bytes, PIECE_BYTES)];
+            for (long done = 0; done < bytes; done += piece.length) {
+                long from = offset + Math.min(done, bytes - piece.length);
+                if (residency == null || !readFromDisk(residency, from, piece, false)) {
+                    return;
+                }
             }
-        }
+        });
     }
 
     /** See {@link EvictionClock}. */
     int epoch() {
-        return residency == null ? 0 : residency.shared().evictions().epoch();
+        return residency == null ? 0 : residency.shared.evictions.epoch();
     }
 
     /**
@@ -308,54 +275,33 @@ public final class CachedFile {
     boolean sample(long offset, long bytes) {
         boolean isResident = isResident(offset, bytes);
         if (residency != null) {
-            residency.shared().evictions().sampled(isResident);
+            residency.shared.evictions.sampled(isResident);
         }
         return isResident;
     }
 
-    /**
-     * Allocates the array for a {@link SideArray}, or returns null if that would exceed the memory
-     * limit. There is no limit if the file has no {@link Residency}.
-     */
-    <T> @Nullable T allocate(long bytes, boolean isLarge, Supplier<T> factory) {
-        return residency == null
-                ? factory.get()
-                : residency.shared().sideMemory().allocate(id, bytes, isLarge, factory);
+    /** Counts a {@link SideArray} against the memory budget, unless it has no room. */
+    synchronized boolean reserve(long bytes, boolean isLarge) {
+        boolean hasRoom =
+                residency == null || (!isClosed && residency.shared.reserve(bytes, isLarge));
+        sideBytes += hasRoom ? bytes : 0;
+        return hasRoom;
     }
 
     /**
      * Releases the file's descriptors and memory. Must be called when the mapping is closed.
      * Idempotent.
      */
-    public void close() {
+    public synchronized void close() {
         buffered.close();
         direct.close();
-        if (residency != null) {
-            residency.shared().sideMemory().release(id, any -> true);
+        if (residency != null && !isClosed) {
+            residency.shared.release(sideBytes);
         }
         isClosed = true;
         if (hasDictionaries) {
             dictionaries(false).remove(id);
             dictionaries(true).remove(id);
-        }
-    }
-
-    /**
-     * A cache miss that runs an action to load the data. The action must not use the mapping, which
-     * may be closed at any time.
-     */
-    private static final class Miss extends CacheMiss {
-        @Serial private static final long serialVersionUID = 1;
-
-        private final transient Runnable load;
-
-        Miss(Runnable load) {
-            this.load = load;
-        }
-
-        @Override
-        public void load() {
-            load.run();
         }
     }
 }

@@ -20,10 +20,7 @@ public final class ColdPages {
 
     private final CachedFile file;
 
-    /**
-     * The range that was loaded last, and the {@linkplain EvictionClock epoch} in which it was
-     * loaded.
-     */
+    /** The range that was loaded last, and the {@linkplain EvictionClock epoch} of that. */
     private record Window(long from, long to, int epoch) {}
 
     private Window last = new Window(0, 0, 0);

@@ -1,8 +1,8 @@
 package dev.logkv.engine.base.cache;
 
 import dev.logkv.engine.base.compression.DictionaryCompressor;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts and frees the native memory of the process's compressors. Thread-safe. */
 public final class CompressorMemory {
@@ -13,22 +13,14 @@ public final class CompressorMemory {
      */
     static final DictionaryCache UNOWNED = new DictionaryCache(8 << 20);
 
-    private static final Set<DictionaryCompressor> COMPRESSORS = new CopyOnWriteArraySet<>();
+    /** The compressors that have been initialized, by id. All stores share them. */
+    public static final Map<Byte, DictionaryCompressor> SHARED = new ConcurrentHashMap<>();
 
     private CompressorMemory() {}
 
-    /** Adds a compressor that has been initialized. */
-    public static void register(DictionaryCompressor compressor) {
-        COMPRESSORS.add(compressor);
-    }
-
     /** Returns the estimated native memory of all compressors, in bytes. */
     public static long bytes() {
-        long bytes = 0;
-        for (DictionaryCompressor compressor : COMPRESSORS) {
-            bytes += compressor.nativeBytes();
-        }
-        return bytes;
+        return SHARED.values().stream().mapToLong(DictionaryCompressor::nativeBytes).sum();
     }
 
     /**
@@ -37,7 +29,7 @@ public final class CompressorMemory {
      */
     public static void trim() {
         UNOWNED.clear();
-        for (DictionaryCompressor compressor : COMPRESSORS) {
+        for (DictionaryCompressor compressor : SHARED.values()) {
             compressor.trim();
         }
     }

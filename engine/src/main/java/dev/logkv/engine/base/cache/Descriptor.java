@@ -18,11 +18,8 @@ final class Descriptor {
     private final boolean isDirect;
 
     private volatile @Nullable PositionalReader kept;
-
     private volatile boolean fillsPageCache;
-
-    /** Guarded by this. */
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /**
      * @param isDirect whether its reads bypass the page cache
@@ -38,7 +35,7 @@ final class Descriptor {
             if (reader != null) {
                 return reader.read(offset, target);
             }
-            if (isClosed()) {
+            if (isClosed) {
                 return false;
             }
             reader = directory.openReader(name, isDirect);
@@ -60,10 +57,6 @@ final class Descriptor {
     /** Returns whether the reads so far are known to have gone through the page cache. */
     boolean fillsPageCache() {
         return fillsPageCache;
-    }
-
-    private synchronized boolean isClosed() {
-        return isClosed;
     }
 
     private synchronized boolean keep(PositionalReader reader) {

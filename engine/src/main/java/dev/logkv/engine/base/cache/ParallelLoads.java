@@ -1,7 +1,6 @@
 package dev.logkv.engine.base.cache;
 
 import dev.logkv.engine.serving.CacheMiss;
-import java.io.Serial;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -39,7 +38,8 @@ public final class ParallelLoads {
 
     /** Returns one miss that loads all of the given ones in parallel. */
     public CacheMiss all(List<CacheMiss> misses) {
-        return misses.size() == 1 ? misses.getFirst() : new Several(this, List.copyOf(misses));
+        List<CacheMiss> copy = List.copyOf(misses);
+        return copy.size() == 1 ? copy.getFirst() : new CacheMiss(() -> load(copy));
     }
 
     private void load(List<CacheMiss> misses) {
@@ -65,22 +65,5 @@ public final class ParallelLoads {
         }
         worker.run();
         loaded.acquireUninterruptibly();
-    }
-
-    private static final class Several extends CacheMiss {
-        @Serial private static final long serialVersionUID = 1;
-
-        private final transient ParallelLoads loads;
-        private final transient List<CacheMiss> misses;
-
-        Several(ParallelLoads loads, List<CacheMiss> misses) {
-            this.loads = loads;
-            this.misses = misses;
-        }
-
-        @Override
-        public void load() {
-            loads.load(misses);
-        }
     }
 }

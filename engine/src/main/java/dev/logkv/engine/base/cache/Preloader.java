@@ -12,18 +12,20 @@ public final class Preloader {
     private static final int PART_BITS = Long.numberOfTrailingZeros(ColdPages.PIECE_BYTES);
 
     private final CachedFile file;
-    private final boolean isFresh;
     private final ColdPages cold;
     private final SideArray<byte[]> loaded;
+    private boolean isFresh;
 
-    /**
-     * @param isFresh whether this process has just written the file, so that it needs no loading
-     */
-    public Preloader(CachedFile file, boolean isFresh) {
+    public Preloader(CachedFile file) {
         this.file = file;
-        this.isFresh = isFresh;
         cold = new ColdPages(file);
-        loaded = SideArray.ofBytes(file, (file.mapping().byteSize() >> PART_BITS) + 1);
+        int parts = (int) (file.mapping().byteSize() >> PART_BITS) + 1;
+        loaded = new SideArray<>(file, parts, false, () -> new byte[parts]);
+    }
+
+    /** Notes that this process has just written the file. */
+    public void assumeLoaded() {
+        isFresh = true;
     }
 
     public boolean isLoaded(long offset) {
@@ -43,7 +45,7 @@ public final class Preloader {
         while (part <= last && isLoaded((long) part << PART_BITS)) {
             part++;
         }
-        if (part > last || file.isScarce()) {
+        if (part > last) {
             return;
         }
         long from = (long) part << PART_BITS;

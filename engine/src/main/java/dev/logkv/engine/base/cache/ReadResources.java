@@ -6,6 +6,7 @@ import dev.logkv.engine.base.measure.Histogram;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,7 @@ public final class ReadResources {
     /** The block cache takes at most 1/8 of the heap, and at most 1/8 of the machine's memory. */
     private static final int PART_OF_HEAP = 8;
 
-    /**
-     * The {@link SideArray}s take at most 1/16 of the heap, and at most half of the memory budget.
-     */
+    /** The {@link SideArray}s take at most 1/16 of the heap, and half of the memory budget. */
     private static final int SIDE_PART_OF_HEAP = 16;
 
     /** Compression dictionaries take at most 1/4 of the memory budget. */
@@ -36,18 +35,20 @@ public final class ReadResources {
     /** Those on the heap also take at most 1/16 of it. */
     private static final int DICTIONARY_PART_OF_HEAP = 16;
 
-    private final long sharedBudget;
+    /** The memory budget of all stores together, or {@link Long#MAX_VALUE}. */
+    final long sharedBudget;
+
     private final ParallelLoads parallel;
 
     /** Guarded by this. */
     private final Set<Residency> stores = new HashSet<>();
 
     private final LongAdder hits = new LongAdder();
-    private final LongAdder misses = new LongAdder();
+    final LongAdder misses = new LongAdder();
     private final AtomicInteger readsInFlight = new AtomicInteger();
     private final Histogram readLatency = new Histogram();
 
-    private volatile BlockCache blocks = new BlockCache(0, hits);
+    volatile BlockCache blocks = new BlockCache(0, hits);
 
     /** Chooses the blocks that are read through the page cache. Null unless memory is scarce. */
     private volatile @Nullable Doorkeeper doorkeeper;
@@ -55,8 +56,9 @@ public final class ReadResources {
     /** The budget for which {@link #blocks} was made. Guarded by this. */
     private long budget;
 
-    private final EvictionClock evictions = new EvictionClock();
-    private final SideMemory sideMemory = new SideMemory();
+    final EvictionClock evictions = new EvictionClock();
+    private final AtomicLong sideBytes = new AtomicLong();
+    private volatile long sideBytesMax;
     private final DictionaryCache dictionaries = new DictionaryCache(0);
     private final DictionaryCache heapDictionaries = new DictionaryCache(0);
 
@@ -91,24 +93,18 @@ public final class ReadResources {
         return readLatency.totalNanos();
     }
 
-    SideMemory sideMemory() {
-        return sideMemory;
+    /** Counts a {@link SideArray} if there is room for it. Large ones may fill three quarters. */
+    boolean reserve(long bytes, boolean isLarge) {
+        long usedMax = (isLarge ? sideBytesMax / 4 * 3 : sideBytesMax) - bytes;
+        return sideBytes.getAndUpdate(used -> used <= usedMax ? used + bytes : used) <= usedMax;
+    }
+
+    void release(long bytes) {
+        sideBytes.addAndGet(-bytes);
     }
 
     DictionaryCache dictionaries(boolean isOnHeap) {
         return isOnHeap ? heapDictionaries : dictionaries;
-    }
-
-    BlockCache blocks() {
-        return blocks;
-    }
-
-    /**
-     * Returns the memory budget that applies to a store: the shared budget if there is one,
-     * otherwise the store's own.
-     */
-    long budgetFor(long own) {
-        return sharedBudget == Long.MAX_VALUE ? own : sharedBudget;
     }
 
     synchronized void add(Residency store) {
@@ -129,17 +125,17 @@ public final class ReadResources {
         long memoryBytes = HEAP_BYTES;
         long pageCacheBytes = Long.MAX_VALUE;
         for (Residency store : stores) {
-            fileBytes += store.fileBytes();
-            memtableBytes += store.memtableBytes();
-            largestBudget = Math.max(largestBudget, store.budget());
-            memoryBytes = Math.min(memoryBytes, store.memoryBytes());
+            fileBytes += store.fileBytes;
+            memtableBytes += store.memtableBytes;
+            largestBudget = Math.max(largestBudget, store.budget);
+            memoryBytes = Math.min(memoryBytes, store.memoryBytes);
             pageCacheBytes = Math.min(pageCacheBytes, store.pageCacheBytes());
         }
         for (Residency store : stores) {
-            store.setScarce(fileBytes > store.pageCacheBytes());
+            store.isScarce = fileBytes > store.pageCacheBytes();
         }
         evictions.resize(pageCacheBytes);
-        sideMemory.limit(Math.min(largestBudget / 2, HEAP_BYTES / SIDE_PART_OF_HEAP));
+        sideBytesMax = Math.min(largestBudget / 2, HEAP_BYTES / SIDE_PART_OF_HEAP);
         dictionaries.limit(largestBudget / DICTIONARY_PART);
         heapDictionaries.limit(
                 Math.min(largestBudget / DICTIONARY_PART, HEAP_BYTES / DICTIONARY_PART_OF_HEAP));
@@ -158,17 +154,10 @@ public final class ReadResources {
         blocks.limit(Math.min(share, memoryBytes / PART_OF_HEAP));
     }
 
-    /**
-     * Returns whether an uncached block should be read with direct I/O, which bypasses the page
-     * cache.
-     */
+    /** Returns whether an uncached block should be read with direct I/O. */
     boolean bypassesPageCache(long file, long offset) {
         Doorkeeper present = doorkeeper;
         return present != null && blocks.capacityBytes() > 0 && !present.admits(file, offset);
-    }
-
-    void countMiss() {
-        misses.increment();
     }
 
     /** Records the start of a disk read, and returns the start time to pass to {@link #endRead}. */
@@ -188,9 +177,5 @@ public final class ReadResources {
         readLatency.add(now - startNanos, 1);
         evictions.observeTime(now);
         evictions.displaced(bytes);
-    }
-
-    EvictionClock evictions() {
-        return evictions;
     }
 }

@@ -20,19 +20,21 @@ public final class Residency {
      */
     private static final long PAGE_CACHE_PART = 8;
 
-    private final Directory directory;
-    private final ReadResources shared;
-    private final long budget;
+    final Directory directory;
+    final ReadResources shared;
 
-    private volatile long fileBytes;
-    private volatile long memtableBytes;
-    private volatile long memoryBytes = Long.MAX_VALUE;
-    private volatile boolean scarce;
+    /** The shared memory budget if there is one, and otherwise the store's own. */
+    final long budget;
 
-    private Residency(Directory directory, ReadResources shared, long budget) {
+    volatile long fileBytes;
+    volatile long memtableBytes;
+    volatile long memoryBytes = Long.MAX_VALUE;
+    volatile boolean isScarce;
+
+    private Residency(Directory directory, ReadResources shared, long ownBudget) {
         this.directory = directory;
         this.shared = shared;
-        this.budget = budget;
+        this.budget = shared.sharedBudget == Long.MAX_VALUE ? ownBudget : shared.sharedBudget;
     }
 
     /**
@@ -41,7 +43,7 @@ public final class Residency {
      * @param memoryBudget the store's own budget, in bytes
      */
     public static Residency open(Directory directory, ReadResources shared, long memoryBudget) {
-        Residency residency = new Residency(directory, shared, shared.budgetFor(memoryBudget));
+        Residency residency = new Residency(directory, shared, memoryBudget);
         shared.add(residency);
         return residency;
     }
@@ -66,11 +68,11 @@ public final class Residency {
 
     /** Reports a file that was just written through the page cache. */
     public void written(long bytes) {
-        shared.evictions().displaced(bytes);
+        shared.evictions.displaced(bytes);
     }
 
     public boolean isScarce() {
-        return scarce;
+        return isScarce;
     }
 
     public ReadResources shared() {
@@ -81,30 +83,6 @@ public final class Residency {
     public void close() {
         shared.remove(this);
         CompressorMemory.trim();
-    }
-
-    Directory directory() {
-        return directory;
-    }
-
-    void setScarce(boolean isScarce) {
-        scarce = isScarce;
-    }
-
-    long budget() {
-        return budget;
-    }
-
-    long fileBytes() {
-        return fileBytes;
-    }
-
-    long memtableBytes() {
-        return memtableBytes;
-    }
-
-    long memoryBytes() {
-        return memoryBytes;
     }
 
     long pageCacheBytes() {

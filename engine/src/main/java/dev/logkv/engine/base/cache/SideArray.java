@@ -1,12 +1,13 @@
 package dev.logkv.engine.base.cache;
 
-import java.util.function.IntFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An optional array in which readers cache a result for each part of a file. Without the array,
- * they repeat the work. It is allocated on first use, if the {@link SideMemory} has room.
- * Thread-safe.
+ * An optional array in which readers keep a result for each part of a file. Without it, they repeat
+ * the work. It is allocated on first use, if the memory budget has room, and counts until the file
+ * is closed. Thread-safe.
  *
  * @param <T> an array whose elements need no synchronization
  */
@@ -15,52 +16,24 @@ public final class SideArray<T> {
     /** The number of calls of {@link #get} after which a refused allocation is retried. */
     private static final int RETRY_CALLS = 1 << 14;
 
-    private final CachedFile file;
-    private final long length;
-    private final int elementBytes;
-    private final IntFunction<T> factory;
-    private final boolean isLarge;
-
-    /** The array, or null if it is not allocated. Racing threads may each allocate an array. */
+    private final BooleanSupplier reserve;
+    private final Supplier<T> factory;
     private @Nullable T array;
 
     /** The number of calls of {@link #get} that found no array. Races may lose updates. */
     private int misses;
 
-    private SideArray(
-            CachedFile file,
-            long length,
-            int elementBytes,
-            IntFunction<T> factory,
-            boolean isLarge) {
-        this.file = file;
-        this.length = length;
-        this.elementBytes = elementBytes;
-        this.factory = factory;
-        this.isLarge = isLarge;
-    }
-
-    public static SideArray<byte[]> ofBytes(CachedFile file, long length) {
-        return new SideArray<>(file, length, 1, byte[]::new, false);
-    }
-
-    public static SideArray<int[]> ofInts(CachedFile file, long length) {
-        return new SideArray<>(file, length, Integer.BYTES, int[]::new, false);
-    }
-
     /**
-     * Returns an array of objects of about some size. It saves little work for its size, so it
-     * cannot use the memory that {@link SideMemory} reserves for other arrays.
+     * @param isLarge whether it saves little work for its size, and must leave room for the others
      */
-    public static <T> SideArray<T> large(
-            CachedFile file, long length, int elementBytes, IntFunction<T> factory) {
-        return new SideArray<>(file, length, elementBytes, factory, true);
+    public SideArray(CachedFile file, long bytes, boolean isLarge, Supplier<T> factory) {
+        this.reserve = () -> file.reserve(bytes, isLarge);
+        this.factory = factory;
     }
 
     /** Returns the array, or null while there is no memory for it. */
     public @Nullable T get() {
-        T known = array;
-        return known != null ? known : request();
+        return array == null && misses++ % RETRY_CALLS == 0 ? allocate() : array;
     }
 
     /** Returns the array, or null if {@link #get} has not provided one. */
@@ -68,16 +41,10 @@ public final class SideArray<T> {
         return array;
     }
 
-    private @Nullable T request() {
-        if (misses++ % RETRY_CALLS != 0) {
-            return null;
+    private synchronized @Nullable T allocate() {
+        if (array == null && reserve.getAsBoolean()) {
+            array = factory.get();
         }
-        T made =
-                file.allocate(
-                        length * elementBytes,
-                        isLarge,
-                        () -> factory.apply(Math.toIntExact(length)));
-        array = made;
-        return made;
+        return array;
     }
 }

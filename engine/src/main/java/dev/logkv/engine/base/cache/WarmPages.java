@@ -35,22 +35,17 @@ public final class WarmPages {
     public WarmPages(CachedFile file, long from) {
         this.file = file;
         this.firstPage = from >>> PAGE_BITS;
-        long pages = Math.ceilDiv(file.mapping().byteSize(), PAGE_BYTES);
-        this.used = SideArray.ofInts(file, Math.max(0, pages - firstPage));
+        int pages = (int) (Math.ceilDiv(file.mapping().byteSize(), PAGE_BYTES) - firstPage);
+        this.used =
+                new SideArray<>(file, (long) pages * Integer.BYTES, false, () -> new int[pages]);
     }
 
     /** Prepares a range for access through the mapping. */
     public void require(long offset, long bytes) {
-        if (file.isScarce()) {
-            requirePages(offset >>> PAGE_BITS, (offset + bytes - 1) >>> PAGE_BITS);
-        }
-    }
-
-    private void requirePages(long from, long to) {
         int[] epochs = used.get();
         int epoch = file.epoch();
-        long last = Math.min(to, (file.mapping().byteSize() - 1) >> PAGE_BITS);
-        for (long page = Math.max(from, firstPage); page <= last; page++) {
+        long last = (Math.min(offset + bytes, file.mapping().byteSize()) - 1) >> PAGE_BITS;
+        for (long page = Math.max(offset >>> PAGE_BITS, firstPage); page <= last; page++) {
             int index = (int) (page - firstPage);
             if (epochs == null) {
                 renew(page, epoch, false);

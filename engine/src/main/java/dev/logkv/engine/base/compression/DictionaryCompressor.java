@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link BlockCompressor} that can use dictionaries, and may hold native memory. The engine
- * trains a dictionary on entries of a table, and stores it in that table. All tables of such a
- * compressor have format version 3.
+ * trains a dictionary on entries of a table, and stores it in that table.
  *
  * <p>A process has one instance, which all stores share. The constructor must not load native code,
  * so that {@link #initialize} can report a failure. A {@link RuntimeException} from a decompression
@@ -21,7 +20,7 @@ public interface DictionaryCompressor extends BlockCompressor {
      *
      * @throws IllegalStateException with the cause and its remedy, if the compressor cannot run
      */
-    void initialize();
+    default void initialize() {}
 
     /**
      * Trains a dictionary.
@@ -49,13 +48,15 @@ public interface DictionaryCompressor extends BlockCompressor {
     Dictionary load(byte[] content, boolean compresses);
 
     /** Returns an estimate of this compressor's native memory in bytes, dictionaries included. */
-    long nativeBytes();
+    default long nativeBytes() {
+        return 0;
+    }
 
     /**
      * Frees the native memory that is kept for reuse. It is called whenever a store closes, also
      * while other threads use the compressor.
      */
-    void trim();
+    default void trim() {}
 
     /** A compressor with a loaded dictionary. Thread-safe. */
     interface Dictionary extends BlockCompressor, AutoCloseable {
@@ -65,6 +66,6 @@ public interface DictionaryCompressor extends BlockCompressor {
 
         /** Frees the dictionary. The engine calls this once, after its last use has returned. */
         @Override
-        void close();
+        default void close() {}
     }
 }

@@ -206,11 +206,11 @@ final class StoreRepair {
                         arena,
                         report::lost);
         if (table != null) {
-            add(table, found.number(), table.rangeDeletions());
+            add(table.entries(), found.number(), table.rangeDeletions());
             sequenceMax = Math.max(sequenceMax, table.sequenceMax());
             logSegmentMax = Math.max(logSegmentMax, table.logSegmentMax());
-            progress.examined(table.fileBytes());
-            compressions.add(table.compression(found.number()));
+            progress.examined(table.table().bytes().byteSize());
+            compressions.add(table.table().compression());
             if (!table.hasStoredChecksums()) {
                 report.doubt(
                         "the end of "

@@ -9,6 +9,7 @@ import dev.logkv.engine.base.fs.StoreFile;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.values.ValueSegment;
 import dev.logkv.engine.table.Table;
+import dev.logkv.engine.table.TableInspection;
 import dev.logkv.engine.table.format.TableFiles;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.SegmentMeta;
@@ -166,9 +167,9 @@ final class TablesCheck implements AutoCloseable {
     private long inspect(Table table, TableMeta meta) {
         valuesCorrupt = 0;
         try {
-            Table.Entries read =
-                    table.inspect(
-                            meta.cutFrom(), this::checkValue, findings::problem, findings::reading);
+            TableInspection.Entries read =
+                    new TableInspection(table, meta.cutFrom(), this::checkValue, findings::problem)
+                            .run(findings::reading);
             findings.operations(read.after() - valuesCorrupt);
             findings.buckets().add(table);
             return read.before();

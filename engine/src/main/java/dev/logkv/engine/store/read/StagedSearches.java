@@ -141,19 +141,19 @@ final class StagedSearches {
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
             if (table != null) {
-                table.lookup().prefetchLocator(hashes[i], touches);
+                table.locator().prefetchLine(hashes[i], touches);
             }
         }
         touches.read();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
-            places[i] = table == null ? Locator.NOWHERE : table.lookup().firstPlace(hashes[i]);
+            places[i] = table == null ? Locator.NOWHERE : table.locator().probe(hashes[i], 0);
         }
         touches.clear();
         for (int i = 0; i < count; i++) {
             Table table = tables[i];
             if (table != null && places[i] != Locator.NOWHERE) {
-                table.lookup().prefetchEntry(places[i], touches);
+                table.locator().prefetchPiece(places[i], touches);
             }
         }
         touches.read();

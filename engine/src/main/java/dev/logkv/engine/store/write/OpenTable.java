@@ -29,7 +29,8 @@ public record OpenTable(Table table, Arena arena) {
             Directory directory, long number, UUID storeId, Residency residency)
             throws IOException {
         return open(
-                directory, arena -> Table.openFresh(directory, number, storeId, arena, residency));
+                directory,
+                arena -> Table.open(directory, number, storeId, arena, residency).fresh());
     }
 
     @FunctionalInterface

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The section with the key bounds of a table, and its references to the value log.
@@ -18,13 +17,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public record Bounds(BucketKey first, BucketKey last, List<ValueReference> references) {
-
-    /** Returns the bounds of a table, or if it is null, the widest possible ones. */
-    static Bounds of(@Nullable TableProperties known) {
-        return known == null
-                ? new Bounds(BucketKey.startOf(0), BucketKey.startOf(Integer.MAX_VALUE), List.of())
-                : new Bounds(known.first(), known.last(), known.references());
-    }
 
     public byte[] encode() {
         byte[] section = new byte[bytes(first) + bytes(last) + references.size() * 3 * Long.BYTES];

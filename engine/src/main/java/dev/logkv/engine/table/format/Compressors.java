@@ -5,9 +5,8 @@ import dev.logkv.engine.base.cache.CompressorMemory;
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.compression.DictionaryCompressor;
 import dev.logkv.engine.table.lz4.Lz4;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds block compressors among the installed modules, with {@link ServiceLoader}. */
@@ -25,9 +24,6 @@ public final class Compressors {
             super(message, cause);
         }
     }
-
-    /** The initialized compressors with native memory, by id. Guarded by itself. */
-    private static final Map<Byte, DictionaryCompressor> SHARED = new HashMap<>();
 
     private Compressors() {}
 
@@ -53,29 +49,20 @@ public final class Compressors {
     }
 
     public static String nameOf(byte id) {
-        Compression known = withId(id);
-        return known == null ? "algorithm " + id : known.name();
-    }
-
-    /** Returns the compression with an id, or null if LogKV has not assigned that id. */
-    static @Nullable Compression withId(byte id) {
-        for (Compression compression : Compression.values()) {
-            if (compression.id() == id) {
-                return compression;
-            }
-        }
-        return null;
+        return Stream.of(Compression.values())
+                .filter(known -> known.id() == id)
+                .map(Compression::name)
+                .findAny()
+                .orElse("algorithm " + id);
     }
 
     private static BlockCompressor find(byte id, String reason) {
         if (id == Compression.LZ4.id()) {
             return Lz4.PLAIN;
         }
-        synchronized (SHARED) {
-            DictionaryCompressor shared = SHARED.get(id);
-            if (shared != null) {
-                return shared;
-            }
+        DictionaryCompressor shared = CompressorMemory.SHARED.get(id);
+        if (shared != null) {
+            return shared;
         }
         // Not the context class loader: that of an engine thread may be arbitrary.
         for (BlockCompressor compressor :
@@ -103,10 +90,6 @@ public final class Compressors {
         } catch (IllegalStateException e) {
             throw new Missing(reason + ": " + e.getMessage(), e);
         }
-        synchronized (SHARED) {
-            DictionaryCompressor shared = SHARED.computeIfAbsent(found.id(), ignored -> found);
-            CompressorMemory.register(shared);
-            return shared;
-        }
+        return CompressorMemory.SHARED.computeIfAbsent(found.id(), _ -> found);
     }
 }

@@ -3,6 +3,7 @@ package dev.logkv.engine.table.format;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,12 +25,9 @@ public final class DeletionsSection {
     private DeletionsSection() {}
 
     public static byte[] encode(RangeDeletion deletion) {
-        byte[] bytes =
-                new byte[Long.BYTES + Bounds.bytes(deletion.from()) + Bounds.bytes(deletion.to())];
-        Bounds.put(
-                Bounds.put(Bounds.wrap(bytes).putLong(deletion.sequence()), deletion.from()),
-                deletion.to());
-        return bytes;
+        int length = Long.BYTES + Bounds.bytes(deletion.from()) + Bounds.bytes(deletion.to());
+        ByteBuffer bytes = Bounds.wrap(new byte[length]).putLong(deletion.sequence());
+        return Bounds.put(Bounds.put(bytes, deletion.from()), deletion.to()).array();
     }
 
     /**
@@ -40,22 +38,15 @@ public final class DeletionsSection {
      */
     public static List<RangeDeletion> read(
             MemorySegment file, TableFooter footer, String name, boolean corrects) {
-        return footer.deletions()
-                .decode(
-                        file,
-                        name,
-                        corrects,
-                        bytes -> {
-                            List<RangeDeletion> deletions = new ArrayList<>();
-                            while (bytes.hasRemaining()) {
-                                long sequence = bytes.getLong();
-                                deletions.add(
-                                        new RangeDeletion(
-                                                Bounds.place(bytes),
-                                                Bounds.place(bytes),
-                                                sequence));
-                            }
-                            return deletions;
-                        });
+        return footer.deletions().decode(file, name, corrects, DeletionsSection::decode);
+    }
+
+    private static List<RangeDeletion> decode(ByteBuffer bytes) {
+        List<RangeDeletion> deletions = new ArrayList<>();
+        while (bytes.hasRemaining()) {
+            long sequence = bytes.getLong();
+            deletions.add(new RangeDeletion(Bounds.place(bytes), Bounds.place(bytes), sequence));
+        }
+        return deletions;
     }
 }

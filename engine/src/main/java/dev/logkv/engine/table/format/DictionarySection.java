@@ -1,6 +1,8 @@
 package dev.logkv.engine.table.format;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.base.compression.DictionaryCompressor;
+import dev.logkv.engine.base.compression.DictionaryCompressor.Dictionary;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.MappedReads;
@@ -8,8 +10,6 @@ import dev.logkv.engine.base.encoding.StoredChecksum;
 import dev.logkv.engine.base.fs.FileOutput;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ public final class DictionarySection {
     private static final int PAGE_BYTES = 4 << 10;
 
     private static final int CHECKSUM = Integer.BYTES;
-    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+    public static final int HEADER_BYTES = 2 * Integer.BYTES;
 
     private DictionarySection() {}
 
@@ -53,25 +53,35 @@ public final class DictionarySection {
         if (content.length == 0 || content.length > CONTENT_BYTES_MAX) {
             throw new IllegalStateException("a dictionary has " + content.length + " bytes");
         }
-        byte[] copy =
-                ByteBuffer.allocate(HEADER_BYTES + content.length)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putInt(content.length)
-                        .putInt(StoredChecksum.of(content))
-                        .put(content)
-                        .array();
+        byte[] copy = new byte[HEADER_BYTES + content.length];
+        Bounds.wrap(copy).putInt(content.length).putInt(StoredChecksum.of(content)).put(content);
         output.append(copy);
         output.append(copy);
     }
 
-    /** Returns how many bytes {@link #read} accesses if the first copy is intact. */
+    /** Returns how many bytes {@link #load} accesses if the first copy is intact. */
     public static long firstCopyBytes(MemorySegment file, long offset) {
         int length = offset <= file.byteSize() - HEADER_BYTES ? file.get(Layouts.U32, offset) : 0;
         return fits(file, offset, length) ? HEADER_BYTES + length : 0;
     }
 
+    /** Loads the dictionary at an offset, or throws {@link LogKVException.Corruption}. */
+    public static Dictionary load(
+            MemorySegment file, long offset, String name, DictionaryCompressor compressor) {
+        byte[] content = read(file, offset);
+        if (content == null) {
+            throw lost(name, offset);
+        }
+        try {
+            return compressor.load(content, false);
+        } catch (RuntimeException e) {
+            throw new LogKVException.Corruption(
+                    name, offset, "a compression dictionary is invalid");
+        }
+    }
+
     /** Returns the content of an intact copy, or null if the offset has no readable section. */
-    public static byte @Nullable [] read(MemorySegment file, long offset) {
+    private static byte @Nullable [] read(MemorySegment file, long offset) {
         int stated = (int) firstCopyBytes(file, offset) - HEADER_BYTES;
         byte[] content = copyAt(file, offset, stated);
         // The first copy's length may be the corrupt part. The second copy states a length that
@@ -83,31 +93,10 @@ public final class DictionarySection {
         return content;
     }
 
-    /**
-     * Returns the end of the section at an offset, or that offset if it has no readable section.
-     */
+    /** Returns the end of the readable section at an offset, or else that offset. */
     public static long end(MemorySegment file, long offset) {
         byte[] content = read(file, offset);
         return content == null ? offset : offset + bytes(content.length);
-    }
-
-    /** Returns whether either copy states the length with which a section would fill a gap. */
-    public static boolean mayFill(MemorySegment file, long from, long to) {
-        int length = contentBytes(file, from, to);
-        return length > 0
-                && (file.get(Layouts.U32, from) == length
-                        || file.get(Layouts.U32, from + HEADER_BYTES + length) == length);
-    }
-
-    /** Returns the length of the content of a section that fills a gap, or 0 if none can. */
-    private static int contentBytes(MemorySegment file, long from, long to) {
-        long length = (to - from) / 2 - HEADER_BYTES;
-        return to > from
-                        && to <= file.byteSize()
-                        && fits(file, from, length)
-                        && bytes((int) length) == to - from
-                ? (int) length
-                : 0;
     }
 
     /**
@@ -116,8 +105,8 @@ public final class DictionarySection {
      * @throws LogKVException.Corruption if either is corrupt
      */
     public static void check(MemorySegment file, long from, long to, String name) {
-        int length = contentBytes(file, from, to);
-        if (length == 0) {
+        int length = Math.clamp((to - from) / 2 - HEADER_BYTES, 0, CONTENT_BYTES_MAX);
+        if (length == 0 || bytes(length) != to - from) {
             throw new LogKVException.Corruption(
                     name, from, "a piece does not start at the expected offset");
         }
@@ -136,8 +125,7 @@ public final class DictionarySection {
         }
     }
 
-    /** Returns the error for a section without an intact copy. */
-    public static LogKVException.Corruption lost(String name, long offset) {
+    private static LogKVException.Corruption lost(String name, long offset) {
         return new LogKVException.Corruption(
                 name, offset, "checksum mismatch in both copies of a compression dictionary");
     }

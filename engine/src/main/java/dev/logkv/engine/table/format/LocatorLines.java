@@ -4,6 +4,7 @@ import dev.logkv.engine.base.encoding.KeyHash;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.Segments;
 import java.lang.foreign.MemorySegment;
+import java.util.stream.LongStream;
 
 /**
  * The lines of a table's <i>locator</i>, a hash table that is both its filter and its index for
@@ -57,6 +58,12 @@ public record LocatorLines(long table, int offsetBits) {
         return Math.ceilDiv(2 * keys, KEYS_OF_TWO_LINES);
     }
 
+    /** Returns whether a range of a file may be the padding before its locator. */
+    public static boolean isPadding(MemorySegment file, long from, long to) {
+        return to - from < LINE_BYTES
+                && LongStream.range(from, to).allMatch(at -> file.get(Layouts.U8, at) == 0);
+    }
+
     /** Returns the line at which the probes for a hash start. */
     public static long home(long hash, long lines) {
         return Math.unsignedMultiplyHigh(hash, lines);
@@ -96,8 +103,11 @@ public record LocatorLines(long table, int offsetBits) {
         return line + SLOTS + (long) slot * Integer.BYTES;
     }
 
-    public static boolean isUsed(MemorySegment bytes, long line, int slot) {
-        return Segments.u8(bytes, line + slot) != 0;
+    public static int usedSlots(MemorySegment bytes, long line) {
+        return (int)
+                LongStream.range(line, line + SLOTS)
+                        .filter(at -> Segments.u8(bytes, at) != 0)
+                        .count();
     }
 
     public static boolean overflows(MemorySegment bytes, long line) {

@@ -7,6 +7,7 @@ import dev.logkv.engine.base.entry.OperationKind;
 import dev.logkv.engine.base.entry.RangeDeletion;
 import dev.logkv.engine.base.entry.ReferenceTally;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /** Accumulates the {@link TableProperties} of a table from its entries. Not thread-safe. */
@@ -14,19 +15,13 @@ public final class PropertiesTally {
 
     private long entries;
     private long tombstones;
-    private long expiring;
-    private long expiryMinMillis = Long.MAX_VALUE;
-    private long expiryMaxMillis;
-    private long sequenceMin = Long.MAX_VALUE;
-    private long sequenceMax;
+    private final LongSummaryStatistics sequences = new LongSummaryStatistics();
+    private final LongSummaryStatistics expiries = new LongSummaryStatistics();
     private long dataBytes;
     private long deadBytes;
     private final ReferenceTally references = new ReferenceTally();
 
-    /**
-     * Counts an entry; {@code older} is true if it is not the newest version of its key in the
-     * table.
-     */
+    /** Counts an entry, which is {@code older} unless it is its key's newest in the table. */
     public void add(byte kind, Operation operation, long sequence, boolean older) {
         int valueBytes = OperationKind.hasValue(kind) ? operation.valueBytes() : 0;
         long bytes =
@@ -42,11 +37,9 @@ public final class PropertiesTally {
         if (kind == OperationKind.DELETE) {
             tombstones++;
         } else if (OperationKind.expires(kind)) {
-            expiring++;
-            expiryMinMillis = Math.min(expiryMinMillis, operation.expiryMillis());
-            expiryMaxMillis = Math.max(expiryMaxMillis, operation.expiryMillis());
+            expiries.accept(operation.expiryMillis());
         }
-        see(sequence);
+        sequences.accept(sequence);
     }
 
     public long dataBytes() {
@@ -56,11 +49,6 @@ public final class PropertiesTally {
     /** Counts an operation whose value is stored in a value segment. */
     public void addReference(long segment, long bytes) {
         references.add(segment, bytes);
-    }
-
-    private void see(long sequence) {
-        sequenceMin = Math.min(sequenceMin, sequence);
-        sequenceMax = Math.max(sequenceMax, sequence);
     }
 
     /**
@@ -78,9 +66,9 @@ public final class PropertiesTally {
         BucketKey lower = first;
         BucketKey upper = last;
         for (RangeDeletion deletion : deletions) {
-            see(deletion.sequence());
-            lower = lower == null || deletion.from().compareTo(lower) < 0 ? deletion.from() : lower;
-            upper = upper == null || deletion.to().compareTo(upper) > 0 ? deletion.to() : upper;
+            sequences.accept(deletion.sequence());
+            lower = BucketKey.earlier(lower, deletion.from());
+            upper = upper == null ? deletion.to() : BucketKey.later(upper, deletion.to());
         }
         if (lower == null || upper == null) {
             throw new IllegalStateException("a table must have an entry or a range deletion");
@@ -88,14 +76,14 @@ public final class PropertiesTally {
         return new TableProperties(
                 entries,
                 tombstones,
-                expiring,
-                expiring == 0 ? 0 : expiryMinMillis,
-                expiryMaxMillis,
+                expiries.getCount(),
+                expiries.getCount() == 0 ? 0 : expiries.getMin(),
+                Math.max(0, expiries.getMax()),
                 deletions.size(),
                 lower,
                 upper,
-                sequenceMin,
-                sequenceMax,
+                sequences.getMin(),
+                sequences.getMax(),
                 fileBytes,
                 dataBytes,
                 deadBytes,

@@ -4,14 +4,10 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.encoding.FlippedBit;
-import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.Loss;
-import dev.logkv.engine.base.fs.StoreFile;
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -49,14 +45,15 @@ public record TableFooter(
     /** Size of the footer. It is part of the file format, and must never change. */
     public static final int BYTES = 256;
 
-    private static final int UNKNOWN_PIECES = -1;
+    /** The number of pieces in a substitute. */
+    private static final int LOST = -1;
 
     // The offsets of the fields that are not read in their order.
+    public static final int COMPRESSION = 192;
     private static final int BOUNDS_BYTES = 168;
     private static final int INDEX_CHECKSUM = 176;
     private static final int BOUNDS_CHECKSUM = 184;
     private static final int PIECES = 188;
-    private static final int COMPRESSION = 192;
     private static final int EXPIRY_MIN = 200;
 
     /**
@@ -67,43 +64,16 @@ public record TableFooter(
      */
     public static TableFooter substitute(
             MemorySegment file, @Nullable TableProperties known, byte compression) {
-        Bounds all = Bounds.of(null);
         long bytes = file.byteSize();
         Section none = new Section("rest", bytes, 0, 0);
-        TableProperties unknown =
-                new TableProperties(
-                        Loss.UNKNOWN,
-                        0,
-                        0,
-                        0,
-                        0,
-                        Loss.UNKNOWN,
-                        all.first(),
-                        all.last(),
-                        0,
-                        0,
-                        bytes,
-                        0,
-                        0,
-                        List.of());
+        int version = Envelope.version(file);
+        TableProperties all = known != null ? known : TableProperties.unknown(bytes);
         return new TableFooter(
-                Envelope.version(file),
-                known != null ? known : unknown,
-                0,
-                0,
-                UNKNOWN_PIECES,
-                compression,
-                false,
-                bytes,
-                none,
-                none,
-                none,
-                0,
-                0);
+                version, all, 0, 0, LOST, compression, false, bytes, none, none, none, 0, 0);
     }
 
     public boolean isSubstitute() {
-        return pieces == UNKNOWN_PIECES;
+        return pieces == LOST;
     }
 
     /** Returns whether the table has one of the format versions 1 to 4. */
@@ -143,9 +113,11 @@ public record TableFooter(
      *     do not fit the file
      */
     public static TableFooter read(MemorySegment file, String name, UUID storeId, long number) {
-        ByteBuffer bytes = checked(copy(file, name), file, name, storeId, number);
-        return decode(
-                bytes, boundsOf(bytes, file).decode(file, name, false, Bounds::decode), file, name);
+        Consumer<Loss> fail =
+                loss -> {
+                    throw new LogKVException.Corruption(name, loss.offset(), loss.problem());
+                };
+        return salvage(file, name, storeId, number, null, fail);
     }
 
     /**
@@ -162,71 +134,34 @@ public record TableFooter(
             long number,
             @Nullable TableProperties known,
             Consumer<Loss> losses) {
-        byte[] copy = copy(file, name);
-        int corrected =
-                Envelope.isIntact(MemorySegment.ofArray(copy))
-                        ? -1
-                        : FlippedBit.correctSealed(copy);
-        ByteBuffer bytes = checked(copy, file, name, storeId, number);
-        if (corrected >= 0) {
-            losses.accept(
-                    Loss.anywhere(
-                            name,
-                            file.byteSize() - BYTES + corrected,
-                            "a bit of the footer is flipped",
-                            0));
+        long offset = file.byteSize() - BYTES;
+        if (offset < TableHeader.BYTES) {
+            throw new LogKVException.Corruption(
+                    name, file.byteSize(), "the file ends before its footer");
         }
-        Bounds bounds = Bounds.of(known);
+        byte[] copy = MappedReads.settled(() -> Bytes.copy(file, offset, BYTES));
+        MemorySegment whole = MemorySegment.ofArray(copy);
+        int flipped = Envelope.isIntact(whole) ? -1 : FlippedBit.correctSealed(copy);
+        byte kind = Envelope.KIND_TABLE_FOOTER;
+        Envelope.check(whole, offset, name, kind, TableHeader.VERSION, BYTES, number);
+        if (!Envelope.storeId(whole).equals(storeId)) {
+            String problem = "the footer belongs to store %s, expected %s";
+            throw new LogKVException.Corruption(
+                    name, offset, problem.formatted(Envelope.storeId(whole), storeId));
+        }
+        if (flipped >= 0) {
+            losses.accept(
+                    Loss.anywhere(name, offset + flipped, "a bit of the footer is flipped", 0));
+        }
+        ByteBuffer bytes = Bounds.wrap(copy);
+        TableProperties all = known != null ? known : TableProperties.unknown(0);
+        var bounds = new Bounds(all.first(), all.last(), all.references());
         try {
             bounds = boundsOf(bytes, file).decode(file, name, false, Bounds::decode);
         } catch (LogKVException.Corruption problem) {
             losses.accept(Loss.harmless(problem));
         }
         return decode(bytes, bounds, file, name);
-    }
-
-    /**
-     * Returns the id of a table's compressor, 0 if it has none, or -1 if the footer is corrupt or
-     * missing.
-     */
-    public static byte compressionOf(StoreFile file) throws IOException {
-        MemorySegment bytes = MemorySegment.ofArray(new byte[BYTES]);
-        boolean isWhole =
-                file.read(Math.max(0, file.size() - BYTES), bytes) == BYTES
-                        && Envelope.isIntact(bytes)
-                        && Envelope.isOfKind(bytes, Envelope.KIND_TABLE_FOOTER);
-        return isWhole ? bytes.get(Layouts.U8, COMPRESSION) : -1;
-    }
-
-    private static byte[] copy(MemorySegment file, String name) {
-        if (file.byteSize() < TableHeader.BYTES + BYTES) {
-            throw new LogKVException.Corruption(
-                    name, file.byteSize(), "the file ends before its footer");
-        }
-        return MappedReads.settled(() -> Bytes.copy(file, file.byteSize() - BYTES, BYTES));
-    }
-
-    /** Checks that a copy of the end of a file is a valid footer of that table. */
-    private static ByteBuffer checked(
-            byte[] copy, MemorySegment file, String name, UUID storeId, long number) {
-        long offset = file.byteSize() - BYTES;
-        MemorySegment bytes = MemorySegment.ofArray(copy);
-        Envelope.check(
-                bytes,
-                offset,
-                name,
-                Envelope.KIND_TABLE_FOOTER,
-                TableHeader.VERSION,
-                BYTES,
-                number);
-        if (!Envelope.storeId(bytes).equals(storeId)) {
-            throw new LogKVException.Corruption(
-                    name,
-                    offset,
-                    "the footer belongs to store %s, expected %s"
-                            .formatted(Envelope.storeId(bytes), storeId));
-        }
-        return Bounds.wrap(copy);
     }
 
     private static Section boundsOf(ByteBuffer bytes, MemorySegment file) {
@@ -259,18 +194,11 @@ public record TableFooter(
         long keys = bytes.getLong();
         long locator = bytes.getLong();
         long lines = bytes.getLong();
+        long indexOffset = locator + lines * LocatorLines.LINE_BYTES;
         var index =
-                new Section(
-                        "index",
-                        locator + lines * LocatorLines.LINE_BYTES,
-                        bytes.getLong(),
-                        bytes.getInt(INDEX_CHECKSUM));
-        var deletions =
-                new Section(
-                        "range deletions",
-                        index.end(),
-                        bytes.getLong(),
-                        bytes.getInt(INDEX_CHECKSUM + Integer.BYTES));
+                new Section("index", indexOffset, bytes.getLong(), bytes.getInt(INDEX_CHECKSUM));
+        int checksum = bytes.getInt(INDEX_CHECKSUM + Integer.BYTES);
+        var deletions = new Section("range deletions", index.end(), bytes.getLong(), checksum);
         var footer =
                 new TableFooter(
                         version,
@@ -287,18 +215,13 @@ public record TableFooter(
                         bytes.position(EXPIRY_MIN + Long.BYTES).getLong(),
                         bytes.getInt());
         long size = file.byteSize();
+        LongStream lengths =
+                LongStream.of(lines, index.bytes(), deletions.bytes(), footer.bounds.bytes());
+        LongStream others =
+                LongStream.of(locator - TableHeader.BYTES, footer.pieces, footer.rootOffset);
         boolean fits =
-                LongStream.of(
-                                        locator - TableHeader.BYTES,
-                                        lines,
-                                        index.bytes(),
-                                        deletions.bytes(),
-                                        footer.bounds.bytes(),
-                                        footer.pieces,
-                                        footer.compression,
-                                        footer.rootOffset,
-                                        footer.sections)
-                                .allMatch(number -> number >= 0 && number <= size)
+                LongStream.concat(lengths, others).allMatch(number -> number >= 0 && number <= size)
+                        && (footer.compression | footer.sections) >= 0
                         && footer.sections <= index.bytes() / Section.STORED_BYTES
                         && deletions.end() == footer.bounds.offset()
                         && properties.fileBytes() == size;

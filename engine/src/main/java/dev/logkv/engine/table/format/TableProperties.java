@@ -1,6 +1,7 @@
 package dev.logkv.engine.table.format;
 
 import dev.logkv.engine.base.entry.BucketKey;
+import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.base.entry.ValueReference;
 import java.util.List;
 
@@ -42,6 +43,15 @@ public record TableProperties(
 
     public TableProperties {
         references = List.copyOf(references);
+    }
+
+    /** Returns the properties of a table that may have any keys. */
+    static TableProperties unknown(long fileBytes) {
+        BucketKey first = BucketKey.startOf(0);
+        BucketKey last = BucketKey.startOf(Integer.MAX_VALUE);
+        long any = Loss.UNKNOWN;
+        return new TableProperties(
+                any, 0, 0, 0, 0, any, first, last, 0, 0, fileBytes, 0, 0, List.of());
     }
 
     /**

@@ -31,7 +31,7 @@ record BlockDecoder(PieceLoader loader, int version) {
 
     Rows read(Block block, Access access) {
         if (block.compression() == 0 && block.storedBytes() > COPIED_BYTES_MAX) {
-            return checked(block.offset(), () -> Rows.ofOne(mapped(block, access)));
+            return checked(block.offset(), () -> StoredRows.ofOne(mapped(block, access)));
         }
         return throughCache(
                 block.offset(),
@@ -39,7 +39,7 @@ record BlockDecoder(PieceLoader loader, int version) {
                 access,
                 () -> {
                     byte[] rows = decode(block, access);
-                    return Rows.image(
+                    return StoredRows.image(
                             rows,
                             version == Block.IN_PIECES ? rows.length : block.rowsBytes(),
                             block.entries());
@@ -61,7 +61,7 @@ record BlockDecoder(PieceLoader loader, int version) {
                                     version < Block.IN_PIECES,
                                     access,
                                     () -> image);
-                            return Rows.of(image);
+                            return new Rows(image, 0);
                         });
     }
 
@@ -171,7 +171,7 @@ record BlockDecoder(PieceLoader loader, int version) {
         RowPieceHeader piece = header(offset, Access.RANDOM);
         if (!piece.isCompressed() && piece.bytes() > COPIED_BYTES_MAX) {
             return checked(
-                    offset, () -> Rows.ofOne(payload(offset, verify(offset, Access.RANDOM))));
+                    offset, () -> StoredRows.ofOne(payload(offset, verify(offset, Access.RANDOM))));
         }
         byte[] stored =
                 copy(
@@ -181,13 +181,13 @@ record BlockDecoder(PieceLoader loader, int version) {
                         bytes -> loader.matches(bytes, 0, piece.payloadEnd(), offset));
         Supplier<byte[]> image =
                 () ->
-                        Rows.image(
+                        StoredRows.image(
                                 plain(offset, piece, stored, 0),
                                 piece.plainBytes(),
                                 piece.entries());
         // The piece's own offset is the cache key of the block that it may start.
         return piece.plainBytes() < CACHED_BYTES_MIN
-                ? checked(offset, () -> Rows.of(image.get()))
+                ? checked(offset, () -> new Rows(image.get(), 0))
                 : throughCache(offset, offset + 1, Access.RANDOM, image);
     }
 }

@@ -9,6 +9,7 @@ import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.PieceLoader;
+import dev.logkv.engine.table.piece.Search;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -106,16 +107,9 @@ final class BlockIndex {
 
     /** Returns the number of blocks whose separator is before a key. */
     int countBefore(BucketKey place) {
-        int low = 0;
-        int high = blocks;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (separator(middle, false).compareTo(place) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
+        int low =
+                Search.firstFailing(
+                        0, blocks, block -> separator(block, false).compareTo(place) < 0);
         // The separators were written in order, so the result is right if its two neighbors are.
         if ((low > 0 && separator(low - 1, true).compareTo(place) >= 0)
                 || (low < blocks && separator(low, true).compareTo(place) < 0)) {

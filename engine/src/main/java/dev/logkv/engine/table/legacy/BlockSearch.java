@@ -13,7 +13,6 @@ import dev.logkv.engine.table.format.TableHeader;
 import dev.logkv.engine.table.piece.Access;
 import dev.logkv.engine.table.piece.PieceLoader;
 import dev.logkv.engine.table.piece.RebuiltIndex;
-import dev.logkv.engine.table.piece.Rows;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +80,19 @@ final class BlockSearch {
         if (entries == Loss.UNKNOWN ? descriptorsEndWithFile : missing > 0) {
             found.add(RebuiltIndex.Candidate.rest(loader.name(), end));
         }
-        return RebuiltIndex.of(found, footer.properties().first(), blocks.size() == vouchedFor)
-                .counted(entries);
+        return RebuiltIndex.of(found, footer.properties(), blocks.size() == vouchedFor);
+    }
+
+    /** Returns whether either copy of a dictionary states the length that would fill a gap. */
+    private boolean mayHaveDictionary(long from, long to) {
+        long half = (to - from) / 2;
+        long length = half - DictionarySection.HEADER_BYTES;
+        return length > 0
+                && length <= DictionarySection.CONTENT_BYTES_MAX
+                && to <= file.byteSize()
+                && from + 2 * half == to
+                && (file.get(Layouts.U32, from) == length
+                        || file.get(Layouts.U32, from + half) == length);
     }
 
     private RebuiltIndex.Candidate candidate(Block block) {
@@ -108,10 +118,7 @@ final class BlockSearch {
         var compressed = TableFooter.substitute(file, null, block.compression());
         return new BlockDecoder(
                 new PieceLoader(
-                        new CachedFile(null, loader.name(), file),
-                        loader.table(),
-                        compressed,
-                        false),
+                        new CachedFile(null, loader.name(), file), loader.table(), compressed),
                 footer.version());
     }
 
@@ -172,8 +179,7 @@ final class BlockSearch {
 
     /** Returns whether a block may start at an offset, given the end of the previous one. */
     private boolean mayFollow(long end, long offset) {
-        return offset == end
-                || (layout.isCompact() && DictionarySection.mayFill(file, end, offset));
+        return offset == end || (layout.isCompact() && mayHaveDictionary(end, offset));
     }
 
     private boolean matchesChecksum(Block block) {
@@ -255,7 +261,7 @@ final class BlockSearch {
             byte[] rows = block.rows(loader, start, Bytes.copy(file, start, block.storedBytes()));
             int entries = 0;
             for (long at = 0; at < rows.length; entries++) {
-                at = Rows.end(MemorySegment.ofArray(rows), at, rows.length);
+                at = StoredRows.end(MemorySegment.ofArray(rows), at, rows.length);
                 Numbers.require(at > 0);
             }
             return walked(start, block.storedBytes(), entries, rows.length);
@@ -274,7 +280,7 @@ final class BlockSearch {
         while (at <= file.byteSize() - Block.OFFSET_BYTES
                 && (offsets.isEmpty() || file.get(Layouts.U16, at) != 0)) {
             offsets.add(at - start);
-            at = Rows.end(file, at, file.byteSize());
+            at = StoredRows.end(file, at, file.byteSize());
             if (at < 0 || offsets.getLast() > Character.MAX_VALUE) {
                 return null;
             }

@@ -118,19 +118,4 @@ public final class Lz4 implements DictionaryCompressor, DictionaryCompressor.Dic
     public long bytes() {
         return dictionary.length;
     }
-
-    @Override
-    public long nativeBytes() {
-        return 0;
-    }
-
-    @Override
-    public void initialize() {}
-
-    @Override
-    public void trim() {}
-
-    /** Does nothing, so a dictionary stays usable. */
-    @Override
-    public void close() {}
 }

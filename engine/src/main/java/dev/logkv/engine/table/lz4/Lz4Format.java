@@ -1,8 +1,6 @@
 package dev.logkv.engine.table.lz4;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import dev.logkv.engine.base.encoding.Layouts;
 
 /**
  * The constants of the LZ4 block format, and unaligned access to arrays.
@@ -26,19 +24,16 @@ final class Lz4Format {
     /** The value of a length byte that is followed by another. */
     static final int LENGTH_BYTE_MAX = 255;
 
-    private static final VarHandle WORDS =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-
     private Lz4Format() {}
 
     /** Returns the eight bytes at an index. */
     static long word(byte[] bytes, int at) {
-        return (long) WORDS.get(bytes, at);
+        return (long) Layouts.U64_IN_ARRAY.get(bytes, at);
     }
 
     /** Copies 16 bytes, as two words in order. The ranges may overlap by up to eight bytes. */
     static void copy16(byte[] source, int from, byte[] target, int to) {
-        WORDS.set(target, to, word(source, from));
-        WORDS.set(target, to + Long.BYTES, word(source, from + Long.BYTES));
+        Layouts.U64_IN_ARRAY.set(target, to, word(source, from));
+        Layouts.U64_IN_ARRAY.set(target, to + Long.BYTES, word(source, from + Long.BYTES));
     }
 }

@@ -1,6 +1,5 @@
 package dev.logkv.engine.table.piece;
 
-import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.SideArray;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.table.format.Section;
@@ -32,7 +31,7 @@ public final class CurrentBody implements TableBody {
     @Override
     public PieceReader reader() {
         if (footer.pieces() == 0) {
-            return RebuiltIndex.of(List.of(), footer.properties().first(), true);
+            return new RebuiltIndex(List.of(), true);
         }
         Top known = top;
         if (known == null) {
@@ -63,8 +62,7 @@ public final class CurrentBody implements TableBody {
             loader.prepare(at, Section.STORED_BYTES, Access.INDEX);
             long bytes = loader.mapping().get(Layouts.U64, at);
             if (bytes < 0 || bytes > footer.index().offset() - offset) {
-                throw new LogKVException.Corruption(
-                        loader.name(), footer.index().offset(), "the index has an invalid section");
+                throw Piece.malformed(loader.name(), at);
             }
             int checksum = loader.mapping().get(Layouts.U32, at + Long.BYTES);
             sections.add(new Section(left == 1 ? "locator" : "data", offset, bytes, checksum));

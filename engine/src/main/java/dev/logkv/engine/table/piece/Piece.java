@@ -11,10 +11,7 @@ import dev.logkv.engine.base.entry.Operation;
  */
 public abstract sealed class Piece permits PieceKeys, Rows {
 
-    /**
-     * The bytes that an array must have after its content, so that any number can be read as a
-     * word.
-     */
+    /** The bytes after an array's content, which let any number be read as a word. */
     public static final int SLACK_BYTES = Long.BYTES;
 
     /** Returned by {@link #find} if all entries on the key are too new. */

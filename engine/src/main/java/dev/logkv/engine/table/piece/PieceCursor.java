@@ -26,9 +26,7 @@ public final class PieceCursor implements Stretch {
     private @Nullable Rows rows;
     private @Nullable PieceKeys stored;
 
-    /**
-     * The entries that are still to be visited are those from {@code low} to before {@code high}.
-     */
+    /** The entries from {@code low} to before {@code high} are still to be visited. */
     private int low;
 
     private int high;
@@ -36,9 +34,7 @@ public final class PieceCursor implements Stretch {
     /** The offset of the suffix of entry {@code low}, or if reversed of entry {@code high}. */
     private int suffix;
 
-    /**
-     * The current entry, or -1 if the cursor has not moved since it entered the piece or skipped.
-     */
+    /** The current entry, or -1 after entering a piece or skipping. */
     private int entry = -1;
 
     /**
@@ -71,12 +67,8 @@ public final class PieceCursor implements Stretch {
             rows.prefetch();
         }
         long start = from != null ? search(from) : stored != null ? stored.start() : 0;
-        long end =
-                to != null
-                        ? search(to)
-                        : stored != null
-                                ? stored.end()
-                                : PieceKeys.position(next.entries(), 0, false);
+        long last = stored != null ? stored.end() : PieceKeys.position(next.entries(), 0, false);
+        long end = to != null ? search(to) : last;
         low = PieceKeys.entryOf(start);
         high = PieceKeys.entryOf(end);
         arrive(reversed ? end : start, reversed ? to : from);
@@ -102,12 +94,10 @@ public final class PieceCursor implements Stretch {
 
     /** Returns the position of the first entry at or after a key. */
     private long search(BucketKey place) {
-        return stored != null
-                ? stored.search(place.bucket(), place.key())
-                : PieceKeys.position(
-                        Objects.requireNonNull(rows).countBefore(place.bucket(), place.key()),
-                        0,
-                        false);
+        if (rows != null) {
+            return PieceKeys.position(rows.countBefore(place.bucket(), place.key()), 0, false);
+        }
+        return Objects.requireNonNull(stored).search(place.bucket(), place.key());
     }
 
     /** Leaves out the entries that are left. */
@@ -161,14 +151,8 @@ public final class PieceCursor implements Stretch {
             at = 0;
         }
         System.arraycopy(keys, keyStart, target, at, known);
-        in.buildKey(
-                next,
-                length,
-                shared,
-                reversed ? suffix : suffix + length - shared,
-                known,
-                target,
-                at);
+        int suffixEnd = reversed ? suffix : suffix + length - shared;
+        in.buildKey(next, length, shared, suffixEnd, known, target, at);
         if (entry < 0 || !in.isUniform()) {
             in.describe(next, operation);
         }

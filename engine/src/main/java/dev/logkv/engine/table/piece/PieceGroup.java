@@ -50,15 +50,12 @@ final class PieceGroup {
 
     /** Returns a piece of this group if it is cached, or null. */
     @Nullable Rows cached(int piece) {
-        byte[] array = cached == null ? null : cached.sharedArray();
-        if (cached == null || array == null) {
+        if (cached == null) {
             return null;
         }
-        int image =
-                (int)
-                        Layouts.U32_IN_ARRAY.get(
-                                array, cached.start() + (piece - first) * Integer.BYTES);
-        return image == 0 ? null : new Rows(array, cached.start() + image);
+        int at = cached.start() + (piece - first) * Integer.BYTES;
+        int image = (int) Layouts.U32_IN_ARRAY.get(cached.array(), at);
+        return image == 0 ? null : new Rows(cached.array(), cached.start() + image);
     }
 
     /** Counts a value that the cursor decodes, and returns whether it has decoded several. */

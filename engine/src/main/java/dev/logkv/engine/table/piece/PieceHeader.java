@@ -63,31 +63,24 @@ public record PieceHeader(
             return null;
         }
         long dictionary = 0;
-        long plainKeysBytes = keysBytes;
+        long plainBytes = keysBytes;
         if ((flags & (KEYS_COMPRESSED | VALUES_COMPRESSED)) != 0) {
             dictionary = Varint.readLong(bytes, at);
             at += Varint.bytesAt(bytes, at);
         }
         if ((flags & KEYS_COMPRESSED) != 0) {
-            plainKeysBytes = Math.min(Varint.readLong(bytes, at), Integer.MAX_VALUE);
+            plainBytes = Math.min(Varint.readLong(bytes, at), Integer.MAX_VALUE);
             at += Varint.bytesAt(bytes, at);
         }
+        int keysStart = at - start;
         long length =
-                at
-                        - start
-                        + keysBytes
-                        + valuesBytes
-                        + (valuesBytes == 0 ? 1L : 2L) * CHECKSUM_BYTES;
-        return length > Math.min(bytesMax, LogKV.BATCH_BYTES_MAX)
-                        || ((flags & KEYS_COMPRESSED) != 0 && plainKeysBytes > COMPRESSED_BYTES_MAX)
-                ? null
-                : new PieceHeader(
-                        flags,
-                        at - start,
-                        (int) keysBytes,
-                        (int) valuesBytes,
-                        dictionary,
-                        (int) plainKeysBytes);
+                keysStart + keysBytes + valuesBytes + (valuesBytes == 0 ? 1L : 2L) * CHECKSUM_BYTES;
+        if (length > Math.min(bytesMax, LogKV.BATCH_BYTES_MAX)
+                || ((flags & KEYS_COMPRESSED) != 0 && plainBytes > COMPRESSED_BYTES_MAX)) {
+            return null;
+        }
+        return new PieceHeader(
+                flags, keysStart, (int) keysBytes, (int) valuesBytes, dictionary, (int) plainBytes);
     }
 
     /** Writes a header, and returns the index after it. */

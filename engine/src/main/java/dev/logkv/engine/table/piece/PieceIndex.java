@@ -78,11 +78,8 @@ public final class PieceIndex implements PieceReader {
                             && (long) number << ((below + 1) * FAN_OUT_BITS) < pieces);
             PieceKeys child = kept == null ? null : kept[slot];
             if (child == null) {
-                child =
-                        loader.loadKeys(
-                                node.get(Column.PIECE_OFFSET, slot),
-                                node.pieceBytes(slot),
-                                Access.INDEX);
+                long offset = node.get(Column.PIECE_OFFSET, slot);
+                child = loader.loadKeys(offset, node.pieceBytes(slot), Access.INDEX);
                 if (kept != null && node.pieceBytes(slot) <= PieceLoader.KEPT_BYTES_MAX) {
                     kept[slot] = child;
                 }

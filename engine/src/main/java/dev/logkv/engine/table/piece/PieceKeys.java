@@ -94,10 +94,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         savedLengths = lengths(Column.SAVED_BYTES);
     }
 
-    /**
-     * Returns a column as one number: its base, above the offset of its differences, above its
-     * width.
-     */
+    /** Packs a column's base, the offset of its differences and its width into one number. */
     private long lengths(int column) {
         return base(column) << Integer.SIZE
                 | (long) differencesAt(column) << WIDTH_BITS
@@ -129,10 +126,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         return (int) (word >>> (column * Byte.SIZE)) & 0xff;
     }
 
-    /**
-     * Returns the mask of a word's lowest bytes. It shifts twice, because a shift by 64 does
-     * nothing.
-     */
+    /** Returns the mask of a word's lowest bytes. One shift by 64 would do nothing. */
     private static long mask(int width) {
         return ~(-1L << (4 * width) << (4 * width));
     }
@@ -280,13 +274,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         int matched = 0; // the common prefix of the wanted key and the previous entry's
         boolean isExact = false;
         for (; entry < stop; entry++) {
-            long skipped =
-                    skip(
-                            entry,
-                            stop,
-                            suffix,
-                            matched,
-                            matched < key.length ? key[matched] & 0xff : 0);
+            int nextByte = matched < key.length ? key[matched] & 0xff : 0;
+            long skipped = skip(entry, stop, suffix, matched, nextByte);
             entry = entryOf(skipped);
             suffix = suffixOf(skipped);
             if (entry == stop) {

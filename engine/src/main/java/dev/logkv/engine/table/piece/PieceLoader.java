@@ -18,6 +18,7 @@ import dev.logkv.engine.base.encoding.Touches;
 import dev.logkv.engine.table.format.Compressors;
 import dev.logkv.engine.table.format.DictionarySection;
 import dev.logkv.engine.table.format.Salt;
+import dev.logkv.engine.table.format.Section;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableHeader;
 import dev.logkv.engine.table.lz4.Lz4;
@@ -55,8 +56,7 @@ public final class PieceLoader {
     /** A length that most pieces of this table do not exceed. */
     private final int usualBytes;
 
-    private final long indexOffset;
-    private final long indexBytes;
+    private final Section index;
     private final Preloader preloader;
     private final WarmPages indexPages;
     private final ColdPages scanned;
@@ -64,10 +64,9 @@ public final class PieceLoader {
 
     /**
      * @param table the table's number
-     * @param isFresh whether this process has just written the table
      * @throws Compressors.Missing if the table needs a compressor that is not installed
      */
-    public PieceLoader(CachedFile file, long table, TableFooter footer, boolean isFresh) {
+    public PieceLoader(CachedFile file, long table, TableFooter footer) {
         this.file = file;
         this.mapping = file.mapping();
         this.table = table;
@@ -75,9 +74,8 @@ public final class PieceLoader {
         long meanBytes = footer.locatorOffset() / Math.max(1, footer.pieces());
         this.usualBytes =
                 Math.clamp(meanBytes + meanBytes / 8, HEAD_BYTES, CachedFile.READ_BYTES_MAX);
-        this.indexOffset = footer.index().offset();
-        this.indexBytes = footer.index().bytes();
-        this.preloader = new Preloader(file, isFresh);
+        this.index = footer.index();
+        this.preloader = new Preloader(file);
         this.indexPages = new WarmPages(file, footer.locatorOffset());
         this.scanned = new ColdPages(file);
         this.merged = new ColdPages(file);
@@ -105,7 +103,8 @@ public final class PieceLoader {
 
     /** Returns room on the heap for some pieces of the index. */
     SideArray<@Nullable PieceKeys[]> roomForIndex(int pieces) {
-        return SideArray.large(file, pieces, KEPT_BYTES_MAX, PieceKeys[]::new);
+        return new SideArray<>(
+                file, (long) pieces * KEPT_BYTES_MAX, true, () -> new PieceKeys[pieces]);
     }
 
     /**
@@ -116,9 +115,13 @@ public final class PieceLoader {
         return file.isScarce() ? room.known() : room.get();
     }
 
+    public void assumeLoaded() {
+        preloader.assumeLoaded();
+    }
+
     /** Prepares for {@link Access#BULK}, which assumes nothing of earlier reads. */
     public void beginBulk() {
-        file.load(indexOffset, indexBytes);
+        file.load(index.offset(), index.bytes());
         merged = new ColdPages(file);
     }
 
@@ -166,10 +169,7 @@ public final class PieceLoader {
         return file.isScarce() ? usualBytes : Math.min(usualBytes, SCRATCH_PIECE_BYTES / 2);
     }
 
-    /**
-     * Returns the piece at an offset from the locator. It may use a scratch array, unless that is
-     * null.
-     */
+    /** Returns the piece at an offset from the locator, in a scratch array if there is one. */
     Piece forGet(long offset, byte @Nullable [] scratch) {
         Rows cached = cachesSingly() ? cached(offset, Access.RANDOM) : null;
         return cached != null ? cached : load(offset, likelyBytes(), Access.RANDOM, scratch);
@@ -184,16 +184,10 @@ public final class PieceLoader {
         return compressor != null && !hasLz4();
     }
 
-    /**
-     * Loads a piece whose length the index has given, for a reader that may not need its values.
-     */
+    /** Loads a piece of a known length, for a reader that may not need its values. */
     StoredPiece loadKeys(long offset, int bytes, Access access) {
-        int wholeMax =
-                !isCached(access)
-                        ? WHOLE_BYTES_MAX
-                        : access == Access.RANDOM
-                                ? CachedFile.READ_BYTES_MAX
-                                : WHOLE_READ_BYTES_MAX;
+        int readMax = access == Access.RANDOM ? CachedFile.READ_BYTES_MAX : WHOLE_READ_BYTES_MAX;
+        int wholeMax = isCached(access) ? readMax : WHOLE_BYTES_MAX;
         return load(offset, bytes <= wholeMax ? bytes : HEAD_BYTES, access, null);
     }
 
@@ -226,14 +220,11 @@ public final class PieceLoader {
             }
             throw corruption(offset, "keys");
         }
-        byte[] keys =
-                header.has(PieceHeader.KEYS_COMPRESSED)
-                        ? decompress(
-                                offset,
-                                header.dictionary(),
-                                Arrays.copyOfRange(bytes, header.keysStart(), header.keysEnd()),
-                                header.plainKeysBytes())
-                        : null;
+        byte[] keys = null;
+        if (header.has(PieceHeader.KEYS_COMPRESSED)) {
+            byte[] stored = Arrays.copyOfRange(bytes, header.keysStart(), header.keysEnd());
+            keys = decompress(offset, header.dictionary(), stored, header.plainKeysBytes());
+        }
         return new StoredPiece(this, header, offset, access, bytes, copied, usesScratch, keys);
     }
 
@@ -256,10 +247,7 @@ public final class PieceLoader {
                 name(), offset, "checksum mismatch in the " + part + " of a piece");
     }
 
-    /**
-     * Returns whether each value is compressed by itself, rather than all values of a piece at
-     * once.
-     */
+    /** Returns whether each value is compressed by itself, and not with those of its piece. */
     boolean hasLz4() {
         return compressor instanceof Lz4;
     }
@@ -271,12 +259,7 @@ public final class PieceLoader {
     /** Returns the piece at an offset if the block cache has it, or null. */
     public @Nullable Rows cached(long offset, Access access) {
         CacheEntry entry = find(offset, access);
-        byte[] shared = entry == null ? null : entry.sharedArray();
-        if (entry != null && shared != null) {
-            return new Rows(shared, entry.start());
-        }
-        byte[] copy = entry == null ? null : entry.toArray();
-        return copy == null ? null : Rows.of(copy);
+        return entry == null ? null : new Rows(entry.array(), entry.start());
     }
 
     /**
@@ -288,17 +271,15 @@ public final class PieceLoader {
      * @param isCostly whether decoding the piece takes about as long as reading it from the disk
      */
     public void missed(
-            long offset,
+            long key,
             int bytes,
             int pieces,
             boolean isCostly,
             Access access,
             Supplier<byte[]> image) {
         // If memory is scarce, the stored pages make better use of the cache.
-        if (access != Access.BULK
-                && (isCostly || !file.isScarce())
-                && file.admits(offset, bytes, pieces, isCostly)) {
-            file.keep(offset, image.get());
+        if (access != Access.BULK && (isCostly || !file.isScarce())) {
+            file.missed(key, bytes, pieces, isCostly, image);
         }
     }
 
@@ -359,17 +340,6 @@ public final class PieceLoader {
         return file.loadDictionary(
                 dictionary,
                 hasLz4(),
-                () -> {
-                    byte[] content = DictionarySection.read(mapping, dictionary);
-                    if (content == null) {
-                        throw DictionarySection.lost(name(), dictionary);
-                    }
-                    try {
-                        return algorithm.load(content, false);
-                    } catch (RuntimeException e) {
-                        throw new LogKVException.Corruption(
-                                name(), dictionary, "a compression dictionary is invalid");
-                    }
-                });
+                () -> DictionarySection.load(mapping, dictionary, name(), algorithm));
     }
 }

@@ -4,7 +4,6 @@ import dev.logkv.engine.base.encoding.Touches;
 import dev.logkv.engine.table.format.LocatorLines;
 import dev.logkv.engine.table.format.TableFooter;
 import java.lang.foreign.MemorySegment;
-import java.util.stream.IntStream;
 
 /** The locator whose places are the file offsets of pieces; see {@link LocatorLines}. */
 public final class PieceLocator implements Locator {
@@ -56,19 +55,13 @@ public final class PieceLocator implements Locator {
 
     @Override
     public int usedSlots(long line) {
-        long at = verified(line);
-        return (int)
-                IntStream.range(0, LocatorLines.SLOTS)
-                        .filter(slot -> LocatorLines.isUsed(file, at, slot))
-                        .count();
+        return LocatorLines.usedSlots(file, verified(line));
     }
 
     @Override
     public void prefetchLine(long hash, Touches batch) {
-        if (lines > 0) {
-            loader.prefetch(
-                    offset + LocatorLines.home(hash, lines) * LocatorLines.LINE_BYTES, 1, batch);
-        }
+        loader.prefetch(
+                offset + LocatorLines.home(hash, lines) * LocatorLines.LINE_BYTES, 1, batch);
     }
 
     @Override

@@ -1,15 +1,13 @@
 package dev.logkv.engine.table.piece;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.base.entry.Loss;
 import dev.logkv.engine.table.format.DictionarySection;
 import dev.logkv.engine.table.format.LocatorLines;
 import dev.logkv.engine.table.format.TableFooter;
 import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.piece.RebuiltIndex.Candidate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 record PieceSearch(PieceLoader loader, TableFooter footer) {
 
     RebuiltIndex run() {
-        List<RebuiltIndex.Candidate> found = new ArrayList<>();
+        List<Candidate> found = new ArrayList<>();
+        boolean hasGap = false;
         long end = TableHeader.BYTES;
         for (long at = end; at < footer.locatorOffset(); ) {
             PieceHeader header = headerAt(at);
@@ -32,48 +31,27 @@ record PieceSearch(PieceLoader loader, TableFooter footer) {
                 break;
             } else {
                 if (at > end) {
-                    found.add(gap(end, at));
+                    found.add(Candidate.lost(loader.corruption(end, "keys"), at - end));
+                    hasGap = true;
                 }
                 long offset = at;
+                int bytes = header.bytes();
                 found.add(
-                        new RebuiltIndex.Candidate(
-                                offset,
-                                header.bytes(),
-                                access -> loader.loadKeys(offset, header.bytes(), access)));
-                at += header.bytes();
+                        new Candidate(at, bytes, access -> loader.loadKeys(offset, bytes, access)));
+                at += bytes;
                 end = at;
             }
         }
-        // If only padding follows, and the candidates account for all entries, no piece is left.
-        if (!footer.isSubstitute() && footer.locatorOffset() - end < LocatorLines.LINE_BYTES) {
-            RebuiltIndex index = indexOf(found);
-            long[] counts = IntStream.range(0, index.pieces()).mapToLong(index::entries).toArray();
-            if (LongStream.of(counts).sum() == footer.properties().entries()
-                    || LongStream.of(counts).anyMatch(count -> count == Loss.UNKNOWN)) {
-                return index;
-            }
+        // Without a gap, the number of entries tells whether any piece is left.
+        if (!hasGap
+                || footer.isSubstitute()
+                || !LocatorLines.isPadding(loader.mapping(), end, footer.locatorOffset())) {
+            found.add(Candidate.rest(loader.name(), end));
         }
-        found.add(RebuiltIndex.Candidate.rest(loader.name(), end));
-        return indexOf(found);
+        return RebuiltIndex.of(found, footer.properties(), true);
     }
 
-    private RebuiltIndex indexOf(List<RebuiltIndex.Candidate> found) {
-        return RebuiltIndex.of(found, footer.properties().first(), true)
-                .counted(footer.properties().entries());
-    }
-
-    private RebuiltIndex.Candidate gap(long from, long to) {
-        return new RebuiltIndex.Candidate(
-                from,
-                to - from,
-                _ -> {
-                    throw loader.corruption(from, "keys");
-                });
-    }
-
-    /**
-     * Returns the header of the piece at an offset, or null unless its keys match their checksum.
-     */
+    /** Returns the header of a piece at an offset whose keys match their checksum, or null. */
     private @Nullable PieceHeader headerAt(long offset) {
         long room = footer.locatorOffset() - offset;
         byte[] bytes = new byte[PieceHeader.BYTES_MAX + Piece.SLACK_BYTES];

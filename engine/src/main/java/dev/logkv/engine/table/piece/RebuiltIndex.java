@@ -4,15 +4,18 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Loss;
+import dev.logkv.engine.table.format.TableProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
 /**
  * An index on the heap, for a table whose own is corrupt. The separator of a readable piece is its
- * first key, and that of another is the last key before it. Immutable.
+ * first key, and that of another is the last key before it.
+ *
+ * @param hasStoredChecksums false if some pieces were parsed without a checksum
  */
-public final class RebuiltIndex implements PieceReader {
+public record RebuiltIndex(List<Entry> index, boolean hasStoredChecksums) implements PieceReader {
 
     /**
      * A range of the file that may have a piece.
@@ -23,82 +26,55 @@ public final class RebuiltIndex implements PieceReader {
 
         /** Returns the candidate for any pieces after the last one that was found. */
         public static Candidate rest(String file, long offset) {
-            return new Candidate(
-                    offset,
-                    0,
+            String problem = "the rest of its data cannot be located; the file may be truncated";
+            return lost(new LogKVException.Corruption(file, offset, problem), 0);
+        }
+
+        /** Returns the candidate for a corrupt range. */
+        static Candidate lost(LogKVException.Corruption cause, long bytes) {
+            Function<Access, Piece> reader =
                     _ -> {
                         throw new LogKVException.Corruption(
-                                file,
-                                offset,
-                                "the rest of its data cannot be located; the file may be truncated");
-                    });
+                                cause.file(), cause.offset(), cause.problem());
+                    };
+            return new Candidate(cause.offset(), bytes, reader);
         }
     }
 
-    private record Entry(Candidate candidate, BucketKey separator, long entries) {}
-
-    private final List<Entry> index;
-    private final boolean hasStoredChecksums;
-
-    private RebuiltIndex(List<Entry> index, boolean hasStoredChecksums) {
-        this.index = index;
-        this.hasStoredChecksums = hasStoredChecksums;
-    }
+    /** A candidate, whose number of entries is {@link Loss#UNKNOWN} if it is not readable. */
+    public record Entry(Candidate candidate, BucketKey separator, long entries) {}
 
     /**
-     * Reads the keys of some candidates.
-     *
-     * @param first the lower bound of the table's keys
+     * Reads the keys of some candidates, and compares their entries with the table's. If none is
+     * missing, the unreadable candidates were no pieces. If only one is unreadable, it had all that
+     * are missing.
      */
     public static RebuiltIndex of(
-            List<Candidate> candidates, BucketKey first, boolean hasStoredChecksums) {
+            List<Candidate> candidates, TableProperties table, boolean hasStoredChecksums) {
         List<Entry> index = new ArrayList<>();
-        BucketKey last = first;
+        List<Entry> unreadable = new ArrayList<>();
+        BucketKey last = table.first();
+        long missing = table.entries();
         for (Candidate candidate : candidates) {
-            Entry entry;
             try {
                 Piece piece = MappedReads.settled(() -> candidate.reader().apply(Access.BULK));
                 BucketKey separator = BucketKey.later(last, piece.key(0));
                 last = BucketKey.later(separator, piece.key(piece.entries() - 1));
-                entry = new Entry(candidate, separator, piece.entries());
+                index.add(new Entry(candidate, separator, piece.entries()));
+                missing -= piece.entries();
             } catch (LogKVException.Corruption | InternalError ignored) {
-                entry = new Entry(candidate, last, Loss.UNKNOWN); // its reader reports the problem
+                index.add(
+                        new Entry(candidate, last, Loss.UNKNOWN)); // its reader reports the problem
+                unreadable.add(index.getLast());
             }
-            index.add(entry);
+        }
+        if (missing == 0) {
+            index.removeIf(entry -> entry.entries == Loss.UNKNOWN);
+        } else if (missing > 0 && unreadable.size() == 1) {
+            Entry only = unreadable.getFirst();
+            index.set(index.indexOf(only), new Entry(only.candidate, only.separator, missing));
         }
         return new RebuiltIndex(index, hasStoredChecksums);
-    }
-
-    /**
-     * Returns this index with what follows from the table's number of entries, unless that is
-     * {@link Loss#UNKNOWN}. If none is missing, the unreadable candidates were no pieces. If only
-     * one is unreadable, it had all that are missing.
-     */
-    public RebuiltIndex counted(long entries) {
-        List<Entry> readable =
-                index.stream().filter(entry -> entry.entries != Loss.UNKNOWN).toList();
-        long missing = entries - readable.stream().mapToLong(Entry::entries).sum();
-        if (entries == Loss.UNKNOWN
-                || missing < 0
-                || (missing > 0 && readable.size() + 1 != index.size())) {
-            return this;
-        }
-        return new RebuiltIndex(
-                missing == 0
-                        ? readable
-                        : index.stream()
-                                .map(entry ->
-                                        entry.entries != Loss.UNKNOWN
-                                                ? entry
-                                                : new Entry(
-                                                        entry.candidate, entry.separator, missing))
-                                .toList(),
-                hasStoredChecksums);
-    }
-
-    /** Returns false if some pieces were parsed without a checksum, so that they may be corrupt. */
-    public boolean hasStoredChecksums() {
-        return hasStoredChecksums;
     }
 
     @Override
@@ -108,17 +84,7 @@ public final class RebuiltIndex implements PieceReader {
 
     @Override
     public int countBefore(BucketKey place) {
-        int low = 0;
-        int high = index.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (separator(middle).compareTo(place) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return Search.firstFailing(0, pieces(), piece -> separator(piece).compareTo(place) < 0);
     }
 
     @Override

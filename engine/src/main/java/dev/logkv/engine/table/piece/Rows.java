@@ -30,61 +30,19 @@ public final class Rows extends Piece {
     private final @Nullable MemorySegment mapped;
 
     /** Reads the image at an index of an array. */
-    Rows(byte[] array, int start) {
+    public Rows(byte[] array, int start) {
         this.array = array;
         this.start = start;
         entries = (int) Layouts.U32_IN_ARRAY.get(array, start);
         mapped = null;
     }
 
-    private Rows(MemorySegment row) {
+    /** Reads one valid row. */
+    public Rows(MemorySegment row) {
         array = NO_IMAGE;
         start = 0;
         entries = 1;
-        mapped = row;
-    }
-
-    public static Rows of(byte[] image) {
-        return new Rows(image, 0);
-    }
-
-    /** Reads one row, and throws {@link IllegalArgumentException} unless it fills the memory. */
-    public static Rows ofOne(MemorySegment row) {
-        if (end(row, 0, row.byteSize()) != row.byteSize()) {
-            throw new IllegalArgumentException("not one row");
-        }
-        return new Rows(row.asReadOnly());
-    }
-
-    /** Returns the end of the row at an offset, or -1 if no valid row ends at or before a limit. */
-    public static long end(MemorySegment bytes, long row, long limit) {
-        long sequence = Varint.readLongChecked(bytes, row, limit);
-        long operation = row + Varint.bytes(sequence);
-        return sequence < 0 || operation >= limit
-                ? -1
-                : Operation.tabledEndChecked(bytes, operation, limit);
-    }
-
-    /**
-     * Returns the image of some rows at the start of an array.
-     *
-     * @throws IllegalArgumentException unless that many valid rows have that length
-     */
-    public static byte[] image(byte[] rows, int length, int entries) {
-        int head = (1 + entries) * Integer.BYTES;
-        byte[] image = new byte[head + length];
-        System.arraycopy(rows, 0, image, head, length);
-        Layouts.U32_IN_ARRAY.set(image, 0, entries);
-        MemorySegment bytes = MemorySegment.ofArray(image);
-        int at = head;
-        for (int entry = 0; entry < entries && at >= 0; entry++) {
-            Layouts.U32_IN_ARRAY.set(image, (1 + entry) * Integer.BYTES, at);
-            at = (int) end(bytes, at, image.length);
-        }
-        if (at != image.length || entries == 0) {
-            throw new IllegalArgumentException("the rows are malformed");
-        }
-        return image;
+        mapped = row.asReadOnly();
     }
 
     /** Decodes a piece, and returns its image. */

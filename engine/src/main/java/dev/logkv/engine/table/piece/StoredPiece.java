@@ -38,9 +38,7 @@ public final class StoredPiece extends PieceKeys {
     private final PieceHeader header;
     private final Access access;
 
-    /**
-     * The stored values from {@link #valuesAt} on, once they are verified. Null if they are mapped.
-     */
+    /** The stored values from {@link #valuesAt} on, once verified. Null if they are mapped. */
     private byte @Nullable [] values;
 
     private int valuesAt;
@@ -116,10 +114,8 @@ public final class StoredPiece extends PieceKeys {
     }
 
     int likelyImageBytes() {
-        return Math.clamp(
-                (long) entries() * (keyBytes(0) + decodedBytes(0) + Long.BYTES),
-                0,
-                Integer.MAX_VALUE);
+        long entryBytes = (long) keyBytes(0) + decodedBytes(0) + Long.BYTES;
+        return (int) Math.min(entries() * entryBytes, Integer.MAX_VALUE);
     }
 
     private void offerToCache(long key) {
@@ -142,11 +138,8 @@ public final class StoredPiece extends PieceKeys {
 
     /** Returns the length of a value, if this piece can hold it. */
     private int checked(int length) {
-        require(
-                length
-                        <= (isCompressed()
-                                ? PieceHeader.COMPRESSED_BYTES_MAX
-                                : header.valuesBytes()));
+        int max = isCompressed() ? PieceHeader.COMPRESSED_BYTES_MAX : header.valuesBytes();
+        require(length <= max);
         return length;
     }
 
@@ -220,9 +213,7 @@ public final class StoredPiece extends PieceKeys {
         return false;
     }
 
-    /**
-     * Returns the offset of an entry's value among the stored values, which have some total length.
-     */
+    /** Returns the offset of an entry's value among stored values of some total length. */
     private int storedOffset(int entry, int storedBytes, int total) {
         long start =
                 storedOffset + storedBytes(storedEntry, entry) - storedBytes(entry, storedEntry);
@@ -312,15 +303,8 @@ public final class StoredPiece extends PieceKeys {
             dictionary = loader.lz4(offset(), header.dictionary());
         }
         try {
-            Lz4Decoder.decode(
-                    dictionary,
-                    stored,
-                    from,
-                    from + storedBytes,
-                    target,
-                    historyAt,
-                    at,
-                    at + length);
+            int to = from + storedBytes;
+            Lz4Decoder.decode(dictionary, stored, from, to, target, historyAt, at, at + length);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw malformed(loader.name(), offset());
         }

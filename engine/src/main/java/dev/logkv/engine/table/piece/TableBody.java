@@ -22,8 +22,6 @@ public interface TableBody {
     /** Returns the checksummed sections from the header to the index, in order. */
     Stream<Section> sections();
 
-    /**
-     * Finds the pieces without relying on the index, which is corrupt, or on a substitute footer.
-     */
+    /** Finds the pieces without the index, and perhaps with only a substitute footer. */
     RebuiltIndex rebuildIndex();
 }

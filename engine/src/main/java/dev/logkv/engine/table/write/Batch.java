@@ -41,9 +41,7 @@ final class Batch {
     /** The pieces, or null until a {@link PiecePacker} has made them. */
     volatile PiecePacker.@Nullable Packed packed;
 
-    /**
-     * Returns whether an entry is small enough to be compressed, and so to be copied into a batch.
-     */
+    /** Returns whether an entry is small enough to be compressed, and so to enter a batch. */
     static boolean canHold(int keyBytes, int storedBytes) {
         return keyBytes + storedBytes <= PieceHeader.COMPRESSED_BYTES_MAX;
     }
@@ -88,14 +86,10 @@ final class Batch {
         areNewest[entry] = false;
         separatedBytes += OperationKind.isSeparated(kind) ? operation.valueBytes() : 0;
         int at = starts[entry];
-        starts[entry + 1] = at + storedBytes;
-        if (at + storedBytes > values.length) {
-            values =
-                    Arrays.copyOf(
-                            values,
-                            at
-                                    + storedBytes
-                                    + Math.min(at + storedBytes, TableSettings.BATCH_BYTES / 4));
+        int end = at + storedBytes;
+        starts[entry + 1] = end;
+        if (end > values.length) {
+            values = Arrays.copyOf(values, end + Math.min(end, TableSettings.BATCH_BYTES / 4));
         }
         return at;
     }
@@ -106,10 +100,7 @@ final class Batch {
         hashes[entries() - 1] = hash;
     }
 
-    /**
-     * Returns whether compression is pointless, because the batch is tiny beside the values that it
-     * points to.
-     */
+    /** Returns whether the batch is so small beside its separated values that it stays plain. */
     boolean isNegligible() {
         return bytes() < separatedBytes / POINTERS_PART;
     }

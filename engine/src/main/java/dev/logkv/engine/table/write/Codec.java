@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Codec(BlockCompressor plain, @Nullable SharedDictionary dictionary, long offset) {
 
-    /**
-     * Returns the compressor, which is usable while the caller holds a reference to the dictionary.
-     */
+    /** Returns the compressor, which is usable while the caller holds a reference. */
     BlockCompressor compressor() {
         return dictionary == null ? plain : dictionary.compressor();
     }

@@ -145,12 +145,10 @@ final class CompressionQueue implements AutoCloseable {
         while (waitingBytes > bytes) {
             Batch batch = waiting.remove();
             waitingBytes -= batch.bytes();
-            PiecePacker.Packed packed = batch.packed;
-            for (Batch next;
-                    packed == null && (next = unclaimed.poll()) != null;
-                    packed = batch.packed) {
+            for (Batch next; batch.packed == null && (next = unclaimed.poll()) != null; ) {
                 packer.pack(next);
             }
+            PiecePacker.Packed packed = batch.packed;
             if (packed != null) {
                 write(batch, packed);
                 recycle(batch);

@@ -60,7 +60,8 @@ public final class CompressionTrial {
      * @param offset the offset of the value in that memory
      */
     public boolean shrinksInTable(Operation operation, MemorySegment bytes, long offset) {
-        return fitsCompressedPiece(operation) && shrinks(bytes, offset, operation.valueBytes());
+        int length = operation.valueBytes();
+        return Batch.canHold(operation.keyBytes(), length) && shrinks(bytes, offset, length);
     }
 
     /**
@@ -68,10 +69,10 @@ public final class CompressionTrial {
      * assumes that result for a few values, because a trial can cost as much as the compression.
      */
     public boolean predictsShrinking(Operation operation, MemorySegment bytes, long offset) {
-        if (compressor == null || !fitsCompressedPiece(operation)) {
+        int length = operation.valueBytes();
+        if (compressor == null || !Batch.canHold(operation.keyBytes(), length)) {
             return false;
         }
-        int length = operation.valueBytes();
         untriedBytes -= length;
         if (untriedBytes < 0) {
             boolean result = shrinks(bytes, offset, length);
@@ -81,10 +82,6 @@ public final class CompressionTrial {
         }
         streakBytes += length;
         return streakShrinks;
-    }
-
-    private static boolean fitsCompressedPiece(Operation operation) {
-        return Batch.canHold(operation.keyBytes(), operation.valueBytes());
     }
 
     /** Returns whether evenly spaced samples of the first bytes of a file hardly shrink. */
@@ -107,26 +104,26 @@ public final class CompressionTrial {
             return true;
         }
         int piece = (int) Math.min((length - count) / 2, SAMPLE_BYTES / 2);
-        if (compressor == null || piece < SAMPLE_BYTES / 4) {
+        if (piece < SAMPLE_BYTES / 4) {
             return false;
         }
         long margin = Math.max(0, length / SIDE_PART - piece / 2);
         MemorySegment.copy(bytes, Layouts.U8, offset + margin, sample, 0, piece);
         MemorySegment.copy(
                 bytes, Layouts.U8, offset + length - margin - piece, sample, piece, piece);
-        return savedBytes(compressor, 2 * piece) > SAMPLE_BYTES / SIDES_GAIN_MIN;
+        return savedBytes(2 * piece) > SAMPLE_BYTES / SIDES_GAIN_MIN;
     }
 
     private int savedBytes(MemorySegment bytes, long offset, int count) {
-        if (compressor == null || count == 0) {
-            return 0;
-        }
         MemorySegment.copy(bytes, Layouts.U8, offset, sample, 0, count);
-        return savedBytes(compressor, count);
+        return savedBytes(count);
     }
 
-    private int savedBytes(BlockCompressor compressor, int count) {
-        int stored = compressor.compress(sample, count, compressed);
+    private int savedBytes(int count) {
+        int stored =
+                compressor == null || count == 0
+                        ? -1
+                        : compressor.compress(sample, count, compressed);
         return stored < 0 ? 0 : Math.max(0, count - stored);
     }
 }

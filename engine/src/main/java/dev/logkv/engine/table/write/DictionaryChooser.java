@@ -98,7 +98,7 @@ final class DictionaryChooser implements AutoCloseable {
         window.add(batch);
         windowBytes += batch.bytes();
         if (Integer.bitCount(window.size()) == 1) { // ever more seldom
-            measuredBytes += batch.bytesBefore(probedEntries(batch));
+            measuredBytes += probedBytes(batch);
             measuredStoredBytes += storedBytes(batch, codec);
         }
         if (windowBytes >= WINDOW_BYTES) {
@@ -109,6 +109,10 @@ final class DictionaryChooser implements AutoCloseable {
     private static int probedEntries(Batch batch) {
         int entries = batch.entries();
         return Math.clamp((long) entries * PROBED_BYTES / batch.bytes(), 1, entries);
+    }
+
+    private static int probedBytes(Batch batch) {
+        return batch.bytesBefore(probedEntries(batch));
     }
 
     private int storedBytes(Batch batch, @Nullable Codec tried) {
@@ -123,10 +127,7 @@ final class DictionaryChooser implements AutoCloseable {
         queue.add(batch);
     }
 
-    /**
-     * Estimates how many bytes the unwritten batches will add to the file, given the next one's
-     * size.
-     */
+    /** Estimates what the unwritten batches will add to the file, given the next one's size. */
     long expectedBytes(int nextBytes) {
         return queue.expectedBytes(window.isEmpty() ? nextBytes : 0)
                 + compressed(windowBytes + nextBytes);
@@ -166,24 +167,18 @@ final class DictionaryChooser implements AutoCloseable {
         byte[] content =
                 compressor instanceof Lz4 ? sample(compressor, others) : train(compressor, others);
         if (content != null) {
-            Codec candidate =
-                    new Codec(
-                            compressor,
-                            new SharedDictionary(compressor.load(content, true)),
-                            output.position());
-            try {
-                long saved = before - storedBytes(probes, candidate);
+            try (var candidate = new SharedDictionary(compressor.load(content, true))) {
+                long saved =
+                        before
+                                - storedBytes(
+                                        probes,
+                                        new Codec(compressor, candidate, output.position()));
                 if (saved > GAIN_MIN * before) {
-                    long probed =
-                            probes.stream()
-                                    .mapToLong(probe -> probe.bytesBefore(probedEntries(probe)))
-                                    .sum();
+                    long probed = probes.stream().mapToLong(DictionaryChooser::probedBytes).sum();
                     long windows = windowBytes >= WINDOW_BYTES ? EXPECTED_WINDOWS : 1;
                     adoptIfWorthwhile(
                             compressor, content, candidate, saved * windowBytes / probed * windows);
                 }
-            } finally {
-                candidate.release();
             }
         }
         if (!hasShrunk) {
@@ -196,7 +191,10 @@ final class DictionaryChooser implements AutoCloseable {
     }
 
     private void adoptIfWorthwhile(
-            DictionaryCompressor compressor, byte[] content, Codec candidate, long savedBytes)
+            DictionaryCompressor compressor,
+            byte[] content,
+            SharedDictionary candidate,
+            long savedBytes)
             throws IOException {
         queue.drain();
         long offset = output.position();
@@ -204,7 +202,7 @@ final class DictionaryChooser implements AutoCloseable {
                 compressor.pad(content, DictionarySection.paddingBytes(offset, content.length));
         if (savedBytes > DictionarySection.bytes(padded.length) && candidate.retain()) {
             close();
-            codec = new Codec(compressor, candidate.dictionary(), offset);
+            codec = new Codec(compressor, candidate, offset);
             DictionarySection.write(output, padded);
             queue.tryAgain();
         }
@@ -221,17 +219,11 @@ final class DictionaryChooser implements AutoCloseable {
             for (int entry = 0; entry < batch.entries(); entry++) {
                 if (sampled * total < (passed + batch.bytesBefore(entry + 1)) * bytesMax) {
                     int from = batch.starts[entry];
-                    byte[] value =
-                            Arrays.copyOfRange(
-                                    batch.values,
-                                    from,
-                                    from + Math.min(batch.valueBytes(entry), SAMPLE_BYTES_MAX));
-                    byte[] key = batch.keys.prefix(entry, SAMPLE_BYTES_MAX).key();
-                    int shared =
-                            (int) Math.min(key.length, batch.keys.get(Column.SHARED_BYTES, entry));
-                    samples.add(Arrays.copyOfRange(key, shared, key.length));
-                    samples.add(value);
-                    sampled += Math.max(1, key.length - shared + value.length);
+                    int length = Math.min(batch.valueBytes(entry), SAMPLE_BYTES_MAX);
+                    byte[] suffix = batch.keys.suffix(entry, SAMPLE_BYTES_MAX);
+                    samples.add(suffix);
+                    samples.add(Arrays.copyOfRange(batch.values, from, from + length));
+                    sampled += Math.max(1, suffix.length + length);
                 }
             }
             passed += batch.bytes();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyColumns {
     private static final int ENTRIES_FIRST = 64;
 
-    private long[][] columns = new long[Column.COUNT][ENTRIES_FIRST];
+    private final long[][] columns = new long[Column.COUNT][ENTRIES_FIRST];
 
     /** The whole keys. Entry i starts at {@code starts[i]}. */
     private byte[] keys = new byte[16 * ENTRIES_FIRST];
@@ -21,8 +21,13 @@ final class KeyColumns {
     private int[] starts = new int[ENTRIES_FIRST + 1];
     private int entries;
 
+    // The last expiry time, if any. Other entries get it too, so as not to widen the column.
+    private long expiry;
+    private boolean hasExpiry;
+
     void clear() {
         entries = 0;
+        hasExpiry = false;
     }
 
     int entries() {
@@ -54,7 +59,14 @@ final class KeyColumns {
         int valueBytes = OperationKind.hasValue(kind) ? operation.valueBytes() : 0;
         set(Column.KIND, kind);
         set(Column.SEQUENCE, sequence);
-        set(Column.EXPIRY, operation.expiryMillis());
+        if (OperationKind.expires(kind)) {
+            if (!hasExpiry) {
+                Arrays.fill(columns[Column.EXPIRY], 0, entries, operation.expiryMillis());
+            }
+            expiry = operation.expiryMillis();
+            hasExpiry = true;
+        }
+        set(Column.EXPIRY, hasExpiry ? expiry : 0);
         set(Column.VALUE_BYTES, valueBytes);
         set(Column.SAVED_BYTES, valueBytes - Operation.storedBytes(kind, valueBytes));
     }
@@ -74,10 +86,7 @@ final class KeyColumns {
     private int begin(int bucket, int keyBytes, int sharedBytes) {
         if (entries + 1 == starts.length) {
             starts = Arrays.copyOf(starts, 2 * entries + 1);
-            columns =
-                    Arrays.stream(columns)
-                            .map(old -> Arrays.copyOf(old, 2 * entries))
-                            .toArray(long[][]::new);
+            Arrays.setAll(columns, column -> Arrays.copyOf(columns[column], 2 * entries));
         }
         int at = starts[entries++];
         starts[entries] = at + keyBytes;
@@ -102,6 +111,12 @@ final class KeyColumns {
         return starts[entry + 1] - starts[entry] - (int) get(Column.SHARED_BYTES, entry);
     }
 
+    /** Returns the first bytes of that suffix. */
+    byte[] suffix(int entry, int bytesMax) {
+        int from = starts[entry + 1] - suffixBytes(entry);
+        return Arrays.copyOfRange(keys, from, from + Math.min(suffixBytes(entry), bytesMax));
+    }
+
     /** Returns how much room {@link #encode} needs for any of the entries. */
     int encodedBytesMax() {
         return Varint.BYTES_MAX + (entries + 2) * Column.COUNT * Long.BYTES + starts[entries];
@@ -117,18 +132,11 @@ final class KeyColumns {
         int at = widths + Column.COUNT;
         for (int column = 0; column < Column.COUNT; column++) {
             long[] numbers =
-                    switch (column) {
-                        case Column.EXPIRY -> expiries(from, to);
-                        case Column.SAVED_BYTES ->
-                                savedBytes != null ? savedBytes : columns[column];
-                        default -> columns[column];
-                    };
-            long first = numbers == null || column == Column.SHARED_BYTES ? 0 : numbers[from];
-            if (numbers == null) {
-                target[widths + column] = 0;
-            } else {
-                at = encode(first, numbers, from, to, target, widths + column, at);
-            }
+                    column == Column.SAVED_BYTES && savedBytes != null
+                            ? savedBytes
+                            : columns[column];
+            long first = column == Column.SHARED_BYTES ? 0 : numbers[from];
+            at = encode(first, numbers, from, to, target, widths + column, at);
         }
         for (int entry = from; entry < to; entry++) {
             int length = entry == from ? starts[entry + 1] - starts[entry] : suffixBytes(entry);
@@ -136,24 +144,6 @@ final class KeyColumns {
             at += length;
         }
         return at;
-    }
-
-    /**
-     * Returns the expiry times of a range, in which an entry without one has that of another, so
-     * that it does not widen the column. Returns null if no entry expires.
-     */
-    private long @Nullable [] expiries(int from, int to) {
-        long[] times = null;
-        for (int entry = from; entry < to; entry++) {
-            if (OperationKind.expires((byte) get(Column.KIND, entry))) {
-                if (times == null) {
-                    times = new long[to];
-                    Arrays.fill(times, from, to, get(Column.EXPIRY, entry));
-                }
-                times[entry] = get(Column.EXPIRY, entry);
-            }
-        }
-        return times;
     }
 
     /** Encodes a column whose first number is given apart, and returns the index after it. */

@@ -20,9 +20,7 @@ final class LocatorBuilder implements AutoCloseable {
 
     private final Arena arena = Arena.ofConfined();
 
-    /**
-     * The full batches. They are in native memory, so that the heap need not grow with the keys.
-     */
+    /** The full batches, in native memory so that the heap need not grow with the keys. */
     private final List<MemorySegment> batches = new ArrayList<>();
 
     /** The hash and place of each key of the last batch. */

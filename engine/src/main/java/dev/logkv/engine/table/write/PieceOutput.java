@@ -32,12 +32,10 @@ final class PieceOutput {
 
     private final FileOutput output;
     private final long table;
-    private final LocatorBuilder locator;
+    private final LocatorBuilder locator = new LocatorBuilder();
     private final List<Section> sections = new ArrayList<>();
 
-    /**
-     * The finished pieces of the index's current level. {@link #node} has the next one's entries.
-     */
+    /** The finished pieces of the index's current level. {@link #node} is the next one. */
     private List<Node> level = new ArrayList<>();
 
     private final KeyColumns node = new KeyColumns();
@@ -46,10 +44,9 @@ final class PieceOutput {
     private long lastBucket = -1;
 
     /** Starts after the table's header. */
-    PieceOutput(FileOutput output, long table, LocatorBuilder locator) {
+    PieceOutput(FileOutput output, long table) {
         this.output = output;
         this.table = table;
-        this.locator = locator;
         output.startSection();
     }
 
@@ -73,10 +70,8 @@ final class PieceOutput {
                     Objects.requireNonNull(PieceHeader.parse(bytes, at, packed.length() - at));
             salt(bytes, at + header.keysEnd(), start + at);
             if (header.valuesBytes() > 0) {
-                salt(
-                        bytes,
-                        at + header.bytes() - PieceHeader.CHECKSUM_BYTES,
-                        start + at + header.valuesStart());
+                int checksum = at + header.bytes() - PieceHeader.CHECKSUM_BYTES;
+                salt(bytes, checksum, start + at + header.valuesStart());
             }
             enter(batch, first, end, start + at, header.bytes());
             at += header.bytes();
@@ -129,16 +124,11 @@ final class PieceOutput {
                 locator.add(batch.hashes[entry], offset);
             }
         }
-        // The separator is the shortest prefix of the first key that is not before the previous
-        // key.
+        // The separator is the shortest prefix of the first key that is not before the last one.
         boolean startsBucket = batch.keys.get(Column.BUCKET, first) != lastBucket;
+        long length = startsBucket ? 0 : batch.keys.get(Column.SHARED_BYTES, first) + 1;
+        describe(batch.keys.prefix(first, length), offset, bytes, end - first);
         lastBucket = batch.keys.get(Column.BUCKET, end - 1);
-        describe(
-                batch.keys.prefix(
-                        first, startsBucket ? 0 : batch.keys.get(Column.SHARED_BYTES, first) + 1),
-                offset,
-                bytes,
-                end - first);
         pieces++;
     }
 
@@ -203,5 +193,10 @@ final class PieceOutput {
             appendNumber(section.checksum(), Integer.BYTES);
         }
         return root;
+    }
+
+    /** Frees the native memory. */
+    void close() {
+        locator.close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.table.write;
 
+import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.StoredChecksum;
 import dev.logkv.engine.table.lz4.Lz4;
@@ -29,9 +30,7 @@ final class PiecePacker {
     /** Values are compressed only if that saves an eighth. */
     private static final int GAIN_MIN = 8;
 
-    /**
-     * LZ4 compresses keys only if that saves a sixth of their piece, because each seek then pays.
-     */
+    /** LZ4 compresses keys only if that saves a sixth of their piece, since each seek pays. */
     private static final int KEYS_GAIN_MIN = 6;
 
     /**
@@ -65,9 +64,8 @@ final class PiecePacker {
         Codec codec = batch.codec;
         if (codec == null || codec.retain()) {
             try {
-                Packed packed = pack(batch, batch.entries(), codec);
-                batch.packed =
-                        new Packed(Arrays.copyOf(pieces, filled), filled, hasShrunk, packed.ends());
+                int[] limits = pack(batch, batch.entries(), codec).ends();
+                batch.packed = new Packed(Arrays.copyOf(pieces, filled), filled, hasShrunk, limits);
             } finally {
                 if (codec != null) {
                     codec.release();
@@ -148,10 +146,7 @@ final class PiecePacker {
         }
     }
 
-    /**
-     * Compresses values into {@link #values} until the piece is full, and returns the entry after
-     * it.
-     */
+    /** Compresses a piece's values into {@link #values}, and returns the entry after it. */
     private int compressValues(Batch batch, int first, int limit, Lz4Encoder encoder) {
         valuesBytes = 0;
         int anchorBytes = 0;
@@ -161,14 +156,9 @@ final class PiecePacker {
                 entry++) {
             int length = batch.valueBytes(entry);
             System.arraycopy(batch.values, batch.starts[entry], input, anchorBytes, length);
-            int end =
-                    encoder.encode(
-                            input,
-                            anchorBytes,
-                            anchorBytes + length,
-                            values,
-                            valuesBytes,
-                            valuesBytes + length - 1 + Lz4.SLACK_BYTES);
+            int room = valuesBytes + length - 1 + Lz4.SLACK_BYTES;
+            int to = anchorBytes + length;
+            int end = encoder.encode(input, anchorBytes, to, values, valuesBytes, room);
             if (end < 0 || end - valuesBytes >= length) {
                 System.arraycopy(input, anchorBytes, values, valuesBytes, length);
                 end = valuesBytes + length;
@@ -185,13 +175,11 @@ final class PiecePacker {
 
     /** Makes one piece, and returns false if that would not shrink. */
     private boolean packWhole(Batch batch, int end, Codec codec) {
+        BlockCompressor compressor = codec.compressor();
         int keysBytes = batch.keys.encode(0, end, null, keys);
         int plainBytes = batch.starts[end];
-        int compressedBytes = codec.compressor().compress(keys, keysBytes, compressedKeys);
-        valuesBytes =
-                plainBytes == 0
-                        ? -1
-                        : codec.compressor().compress(batch.values, plainBytes, values);
+        int compressedBytes = compressor.compress(keys, keysBytes, compressedKeys);
+        valuesBytes = plainBytes == 0 ? -1 : compressor.compress(batch.values, plainBytes, values);
         int keysGain = compressedBytes < 0 ? 0 : Math.max(0, keysBytes - compressedBytes);
         int valuesGain = valuesBytes < 0 ? 0 : Math.max(0, plainBytes - valuesBytes);
         if (keysGain + valuesGain <= (keysBytes + plainBytes) / GAIN_MIN) {
@@ -207,11 +195,9 @@ final class PiecePacker {
     /** Returns the inputs that a compressor of whole pieces gets for a batch. */
     List<byte[]> inputsOf(Batch batch) {
         reserve(batch);
-        return List.of(
-                Arrays.copyOf(keys, batch.keys.encode(0, batch.entries(), null, keys)),
-                Arrays.copyOf(
-                        batch.values,
-                        Math.min(batch.starts[batch.entries()], TableSettings.BATCH_BYTES / 2)));
+        byte[] encoded = Arrays.copyOf(keys, batch.keys.encode(0, batch.entries(), null, keys));
+        int length = Math.min(batch.starts[batch.entries()], TableSettings.BATCH_BYTES / 2);
+        return List.of(encoded, Arrays.copyOf(batch.values, length));
     }
 
     /** Appends a piece, of whose parts the flags say where they are. */
@@ -227,12 +213,8 @@ final class PiecePacker {
         boolean hasPlainValues = (flags & PieceHeader.VALUES_COMPRESSED) == 0;
         int storedKeys = hasPlainKeys ? keysBytes : compressedBytes;
         int storedValues = hasPlainValues ? batch.starts[end] - batch.starts[first] : valuesBytes;
-        int room =
-                filled
-                        + PieceHeader.BYTES_MAX
-                        + storedKeys
-                        + storedValues
-                        + 2 * PieceHeader.CHECKSUM_BYTES;
+        int overhead = PieceHeader.BYTES_MAX + 2 * PieceHeader.CHECKSUM_BYTES;
+        int room = filled + overhead + storedKeys + storedValues;
         if (pieces.length < room) {
             pieces = Arrays.copyOf(pieces, room + room / 2);
         }
@@ -242,11 +224,8 @@ final class PiecePacker {
                         pieces, start, flags, storedKeys, storedValues, dictionary, keysBytes);
         appendPart(start, hasPlainKeys ? keys : compressedKeys, 0, storedKeys);
         if (storedValues > 0) {
-            appendPart(
-                    filled,
-                    hasPlainValues ? batch.values : values,
-                    hasPlainValues ? batch.starts[first] : 0,
-                    storedValues);
+            int from = hasPlainValues ? batch.starts[first] : 0;
+            appendPart(filled, hasPlainValues ? batch.values : values, from, storedValues);
         }
         hasShrunk |= flags != 0;
         ends[count++] = end;

@@ -2,7 +2,6 @@ package dev.logkv.engine.table.write;
 
 import dev.logkv.engine.base.compression.BlockCompressor;
 import dev.logkv.engine.table.lz4.Lz4;
-import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +42,7 @@ public record TableSettings(
     public TableSettings {
         if (batchBytes < BATCH_BYTES_MIN || batchBytes > BATCH_BYTES) {
             throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            "batchBytes is %,d; must be between %,d and %,d",
-                            batchBytes,
-                            BATCH_BYTES_MIN,
-                            BATCH_BYTES));
+                    "batchBytes is " + batchBytes + "; must be between 256 and 32,768");
         }
         if (compressor != null && !(compressor instanceof Lz4)) {
             batchBytes = Math.min(batchBytes, isCold ? COLD_WHOLE_BYTES : WHOLE_BYTES);
@@ -73,9 +67,7 @@ public record TableSettings(
                 storeId, hashSeed, batchBytes, compressor, isCold, others, mayTrain);
     }
 
-    /**
-     * Returns the settings for tables that are too short-lived to repay a dictionary's training.
-     */
+    /** Returns the settings for tables that are too short-lived to repay a dictionary. */
     public TableSettings withoutTraining() {
         return new TableSettings(storeId, hashSeed, batchBytes, compressor, isCold, helpers, false);
     }

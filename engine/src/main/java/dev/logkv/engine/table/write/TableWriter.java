@@ -53,10 +53,7 @@ public final class TableWriter implements AutoCloseable {
      */
     private static final int RATIO_MAX = 8;
 
-    /**
-     * A table's first batches are smaller, so that {@link #bytes} soon knows how well they
-     * compress.
-     */
+    /** The first batches are smaller, so that {@link #bytes} soon knows how well they compress. */
     private static final int FIRST_BATCH_BYTES = 8 << 10;
 
     private final Directory directory;
@@ -64,7 +61,6 @@ public final class TableWriter implements AutoCloseable {
     private final TableSettings settings;
     private final StoreFile file;
     private final FileOutput output;
-    private final LocatorBuilder locator = new LocatorBuilder();
     private final PieceOutput pieces;
     private final CompressionQueue queue;
     private final DictionaryChooser dictionaries;
@@ -86,7 +82,7 @@ public final class TableWriter implements AutoCloseable {
         this.file = file;
         this.output = new FileOutput(file);
         output.append(TableHeader.encode(settings.storeId(), number, settings.compression()));
-        this.pieces = new PieceOutput(output, number, locator);
+        this.pieces = new PieceOutput(output, number);
         this.queue = new CompressionQueue(pieces, settings);
         this.dictionaries = new DictionaryChooser(output, queue, settings);
         this.batch = queue.newBatch();
@@ -113,8 +109,7 @@ public final class TableWriter implements AutoCloseable {
      */
     public void add(Operation operation, long sequence) throws IOException {
         if (operation.kind() == OperationKind.DELETE_RANGE) {
-            throw new IllegalStateException(
-                    "a range deletion cannot be added as a point operation");
+            throw new IllegalStateException("a range deletion is not a point operation");
         }
         if (!Batch.canHold(operation.keyBytes(), operation.storedBytes())) {
             addInline(operation, sequence, operation.valueMemory(), operation.valueOffset());
@@ -169,12 +164,12 @@ public final class TableWriter implements AutoCloseable {
     private int start(byte kind, Operation operation, long sequence) throws IOException {
         int order = lastKey.offer(operation);
         if (order < 0 || (order == 0 && sequence >= lastSequence) || sequence < 0) {
-            throw outOfOrder(sequence);
+            throw new IllegalStateException(
+                    "%s: an operation with sequence %s is out of order after %s with sequence %s"
+                            .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
         }
-        int storedBytes =
-                OperationKind.hasValue(kind)
-                        ? Operation.storedBytes(kind, operation.valueBytes())
-                        : 0;
+        int valueBytes = OperationKind.hasValue(kind) ? operation.valueBytes() : 0;
+        int storedBytes = Operation.storedBytes(kind, valueBytes);
         long limit =
                 Math.min(settings.batchBytes(), Math.max(FIRST_BATCH_BYTES, tally.dataBytes() / 4));
         if (batch.bytes() + Batch.ENTRY_WEIGHT + operation.keyBytes() + storedBytes > limit) {
@@ -205,12 +200,6 @@ public final class TableWriter implements AutoCloseable {
     private void drain() throws IOException {
         dictionaries.drain();
         queue.drain();
-    }
-
-    private IllegalStateException outOfOrder(long sequence) {
-        return new IllegalStateException(
-                "%s: an operation with sequence %s is out of order after %s with sequence %s"
-                        .formatted(file.name(), sequence, lastKey.toBucketKey(), lastSequence));
     }
 
     /** Adds a range deletion. Range deletions may arrive in any order. */
@@ -306,8 +295,7 @@ public final class TableWriter implements AutoCloseable {
         queue.close();
         dictionaries.close();
         output.close();
-        locator.close();
-
+        pieces.close();
         try {
             file.close();
         } finally {

@@ -146,7 +146,7 @@ class BlockCacheTest {
         }
     }
 
-    /** The smallest ring has one lane, and the other has two, with entries in several fragments. */
+    /** The smallest ring has one lane, and the other has two, with entries that exceed a chunk. */
     @ParameterizedTest
     @CsvSource({"131072, 8000, 100000", "4194304, 300000, 3000"})
     void get_whileOthersOverwriteTheRing_neverReturnsOtherBytes(
@@ -193,19 +193,22 @@ class BlockCacheTest {
 
     private static byte @Nullable [] get(BlockCache cache, long file, long offset) {
         CacheEntry entry = cache.find(file, offset);
-        return entry == null ? null : entry.toArray();
+        if (entry == null) {
+            return null;
+        }
+        byte[] copy = new byte[entry.bytes()];
+        return entry.copy(0, copy, 0, copy.length) ? copy : null;
     }
 
     private static @Nullable MemorySegment shared(BlockCache cache, long file, long offset) {
         CacheEntry entry = cache.find(file, offset);
         return entry == null
                 ? null
-                : MemorySegment.ofArray(Objects.requireNonNull(entry.sharedArray()))
-                        .asSlice(entry.start(), entry.bytes());
+                : MemorySegment.ofArray(entry.array()).asSlice(entry.start(), entry.bytes());
     }
 
     @Test
-    void copy_partOfSeveralFragments_givesItsBytes_untilTheEviction() {
+    void copy_partOfALargeEntry_givesItsBytes_untilTheEviction() {
         var large = new BlockCache(8 * CAPACITY, hits);
         large.limit(8 * CAPACITY);
         byte[] bytes = block(1, 400_000);

@@ -103,14 +103,15 @@ class ColdMergeTest {
     }
 
     private Table fresh() throws IOException {
-        return Table.openFresh(
-                tables.directory,
-                SmallTable.NUMBER,
-                TableFixture.STORE_ID,
-                tables.arena,
-                Residency.open(
-                        WatchedLoads.in(tables.directory, this::load),
-                        new ReadResources(Long.MAX_VALUE, 0),
-                        0));
+        return Table.open(
+                        tables.directory,
+                        SmallTable.NUMBER,
+                        TableFixture.STORE_ID,
+                        tables.arena,
+                        Residency.open(
+                                WatchedLoads.in(tables.directory, this::load),
+                                new ReadResources(Long.MAX_VALUE, 0),
+                                0))
+                .fresh();
     }
 }

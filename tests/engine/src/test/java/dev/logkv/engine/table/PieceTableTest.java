@@ -346,8 +346,8 @@ class PieceTableTest {
         BucketKey absent = entries.getLast().place();
         assertThat(
                         tables.open(2)
-                                .lookup()
-                                .firstPlace(KeyHash.of(TableFixture.HASH_SEED, 1, absent.key())))
+                                .locator()
+                                .probe(KeyHash.of(TableFixture.HASH_SEED, 1, absent.key()), 0))
                 .isPositive();
         assertThat(TableFixture.find(tables.open(2), absent, 999)).isEmpty();
     }

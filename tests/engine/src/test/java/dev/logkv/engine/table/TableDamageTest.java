@@ -201,12 +201,13 @@ class TableDamageTest {
     /** Opens the table as one that this process wrote, and scans all of it. */
     private Table trusted(Residency residency) throws IOException {
         Table fresh =
-                Table.openFresh(
-                        tables.directory,
-                        SmallTable.NUMBER,
-                        TableFixture.STORE_ID,
-                        tables.arena,
-                        residency);
+                Table.open(
+                                tables.directory,
+                                SmallTable.NUMBER,
+                                TableFixture.STORE_ID,
+                                tables.arena,
+                                residency)
+                        .fresh();
         assertThat(scan(fresh, false)).isEqualTo(entries);
         return fresh;
     }

@@ -111,7 +111,7 @@ final class TableFixture implements AutoCloseable {
     static Optional<Entry> findVerified(Table table, BucketKey place, long sequenceMax) {
         Operation view = new Operation();
         PointLookup lookup = table.lookup();
-        long first = lookup.firstPlace(hash(place));
+        long first = table.locator().probe(hash(place), 0);
         return entry(
                 view,
                 lookup.find(hash(place), first, place.bucket(), place.key(), sequenceMax, view));
@@ -163,7 +163,7 @@ final class TableFixture implements AutoCloseable {
             TableSalvage salvage =
                     TableSalvage.open(
                             files.directory(), number, STORE_ID, known, null, memory, losses::add);
-            return salvage == null ? List.of() : all(salvage);
+            return salvage == null ? List.of() : all(salvage.entries());
         }
     }
 

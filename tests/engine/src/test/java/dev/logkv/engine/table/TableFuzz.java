@@ -157,8 +157,8 @@ public final class TableFuzz {
                             arena,
                             losses::add);
             require(!isRefused || !losses.isEmpty(), "a table that is refused loses nothing");
-            for (int i = 0; salvage != null && salvage.next(); i++) {
-                copy(salvage.operation(), salvage.sequence());
+            for (int i = 0; salvage != null && salvage.entries().next(); i++) {
+                copy(salvage.entries().operation(), salvage.entries().sequence());
                 require(i < ENTRIES_MAX, "a salvage without an end");
             }
         } catch (IllegalStateException e) {

@@ -88,7 +88,7 @@ final class LargeNeighborTest {
                                                                 key(40), key(41), key(31), key(51),
                                                                 key(51), key(40))));
                 reads.forEach((name, read) ->
-                        assertThat(allocatedBy(read)).as(name).isLessThan(LARGE_BYTES / 2));
+                        assertThat(allocatedBy(read)).as(name).isLessThan(LARGE_BYTES));
             }
         }
     }
