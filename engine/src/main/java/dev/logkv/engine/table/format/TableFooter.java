@@ -144,10 +144,11 @@ public record TableFooter(
         int flipped = Envelope.isIntact(whole) ? -1 : FlippedBit.correctSealed(copy);
         byte kind = Envelope.KIND_TABLE_FOOTER;
         Envelope.check(whole, offset, name, kind, TableHeader.VERSION, BYTES, number);
-        if (!Envelope.storeId(whole).equals(storeId)) {
-            String problem = "the footer belongs to store %s, expected %s";
-            throw new LogKVException.Corruption(
-                    name, offset, problem.formatted(Envelope.storeId(whole), storeId));
+        UUID found = Envelope.storeId(whole);
+        if (!found.equals(storeId)) {
+            String problem =
+                    "the footer belongs to store %s, expected %s".formatted(found, storeId);
+            throw new LogKVException.Corruption(name, offset, problem);
         }
         if (flipped >= 0) {
             losses.accept(
