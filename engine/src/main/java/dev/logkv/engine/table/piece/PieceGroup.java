@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.base.cache.CacheEntry;
 import dev.logkv.engine.base.cache.CachedFile;
 import dev.logkv.engine.base.encoding.Layouts;
+import dev.logkv.engine.base.encoding.MappedReads;
 import dev.logkv.engine.serving.CacheMiss;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +75,9 @@ final class PieceGroup {
         ByteArrayOutputStream images = new ByteArrayOutputStream();
         byte[] offsets = new byte[PIECES * Integer.BYTES];
         images.writeBytes(offsets);
+        PieceIndex own = index.copy(); // even a misused cursor must not cache the wrong pieces
         for (int piece = first; piece < Math.min(first + PIECES, index.pieces()); piece++) {
-            byte[] image = imageOf(piece);
+            byte[] image = imageOf(own, piece);
             if (image != null && images.size() + image.length <= CachedFile.READ_BYTES_MAX) {
                 Layouts.U32_IN_ARRAY.set(offsets, (piece - first) * Integer.BYTES, images.size());
                 images.writeBytes(image);
@@ -86,14 +88,13 @@ final class PieceGroup {
         return group;
     }
 
-    /**
-     * Returns null for a large value, and for a piece that this cursor should not fail or wait for.
-     */
-    private byte @Nullable [] imageOf(int piece) {
+    /** Returns null for a large value, and rather than fail or wait for the disk. */
+    private static byte @Nullable [] imageOf(PieceIndex index, int piece) {
+        MappedReads.settle(); // the cursor's own reads may fail
         try {
-            StoredPiece stored = index.load(piece, Access.INDEX, null);
-            return stored.isLarge() ? null : Rows.image(stored);
-        } catch (LogKVException.Corruption | CacheMiss ignored) {
+            StoredPiece stored = MappedReads.settled(() -> index.load(piece, Access.INDEX, null));
+            return stored.isLarge() ? null : MappedReads.settled(() -> Rows.image(stored));
+        } catch (LogKVException.Corruption | CacheMiss | InternalError ignored) {
             return null;
         }
     }

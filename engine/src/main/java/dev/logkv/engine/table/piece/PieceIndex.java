@@ -42,6 +42,10 @@ public final class PieceIndex implements PieceReader {
         leafNumber = levelsAboveLeaves() == 0 ? 0 : -1;
     }
 
+    PieceIndex copy() {
+        return new PieceIndex(loader, root, children, pieces);
+    }
+
     private int levelsAboveLeaves() {
         return (Integer.SIZE - 1 - Integer.numberOfLeadingZeros((pieces - 1) | 1)) / FAN_OUT_BITS;
     }

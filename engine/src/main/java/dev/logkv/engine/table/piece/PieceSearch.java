@@ -42,13 +42,15 @@ record PieceSearch(PieceLoader loader, TableFooter footer) {
                 end = at;
             }
         }
-        // Without a gap, the number of entries tells whether any piece is left.
-        if (!hasGap
-                || footer.isSubstitute()
-                || !LocatorLines.isPadding(loader.mapping(), end, footer.locatorOffset())) {
-            found.add(Candidate.rest(loader.name(), end));
+        found.add(Candidate.rest(loader.name(), end));
+        RebuiltIndex index = RebuiltIndex.of(found, footer.properties(), true);
+        // After a gap, the number of entries cannot tell that no piece is left.
+        if (hasGap
+                && LocatorLines.isPadding(loader.mapping(), end, footer.locatorOffset())
+                && index.separator(index.pieces() - 1).equals(footer.properties().last())) {
+            return RebuiltIndex.of(found.subList(0, found.size() - 1), footer.properties(), true);
         }
-        return RebuiltIndex.of(found, footer.properties(), true);
+        return index;
     }
 
     /** Returns the header of a piece at an offset whose keys match their checksum, or null. */
