@@ -96,9 +96,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
 
     /** Packs a column's base, the offset of its differences and its width into one number. */
     private long lengths(int column) {
-        return base(column) << Integer.SIZE
-                | (long) differencesAt(column) << WIDTH_BITS
-                | width(column);
+        long differences = (long) differencesAt(column) << WIDTH_BITS | width(column);
+        return base(column) << Integer.SIZE | differences;
     }
 
     /** Like {@link #get}, but faster for the usual widths. The result is unchecked. */
@@ -126,9 +125,9 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         return (int) (word >>> (column * Byte.SIZE)) & 0xff;
     }
 
-    /** Returns the mask of a word's lowest bytes. One shift by 64 would do nothing. */
+    /** Returns the mask of a word's lowest bytes, which are at least one. */
     private static long mask(int width) {
-        return ~(-1L << (4 * width) << (4 * width));
+        return -1L >>> (Long.SIZE - Byte.SIZE * width);
     }
 
     private int width(int column) {
@@ -144,7 +143,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     }
 
     private long base(int column) {
-        return word(bytes, baseAt(column)) & mask(byteOf(widths, column) >>> WIDTH_BITS);
+        int width = byteOf(widths, column) >>> WIDTH_BITS;
+        return width == 0 ? 0 : word(bytes, baseAt(column)) & mask(width);
     }
 
     @Override
@@ -155,7 +155,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     /** Returns an entry's number in a {@link Column}. */
     final long get(int column, int entry) {
         int width = width(column);
-        return base(column) + (word(bytes, differencesAt(column) + entry * width) & mask(width));
+        long difference = width == 0 ? 0 : word(bytes, differencesAt(column) + entry * width);
+        return base(column) + (difference & mask(width));
     }
 
     /** Returns the stored length of the values of a range of entries. */
