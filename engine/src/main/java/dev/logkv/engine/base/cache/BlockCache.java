@@ -156,8 +156,8 @@ public final class BlockCache {
 
     /**
      * Counts a miss, and returns whether the entry is read often enough to be admitted. Until the
-     * cache is full, an admission evicts nothing, so the misses may then be far apart, and two
-     * costly ones are enough.
+     * cache is full, an admission evicts nothing, so two costly misses are then enough, however far
+     * apart.
      *
      * @param bytes the size of the part that was missed
      * @param parts the number of such parts in the entry, whose misses count on average
@@ -171,10 +171,9 @@ public final class BlockCache {
             known = new MissHistory(Math.min(slotCount(), HISTORY_SLOTS_MAX));
             history = known;
         }
-        long hash = hash(file, offset);
-        return isFull()
-                ? known.isHot(hash, bytes, parts * HOT_MISSES, capacityBytes() / 2)
-                : known.isHot(hash, bytes, parts * (isCostly ? 2 : HOT_MISSES), Long.MAX_VALUE);
+        boolean isEager = isCostly && !isFull();
+        long interval = isEager ? Long.MAX_VALUE : capacityBytes() / (isFull() ? 2 : 1);
+        return known.isHot(hash(file, offset), bytes, parts * (isEager ? 2 : HOT_MISSES), interval);
     }
 
     /** Returns an entry, or null. */

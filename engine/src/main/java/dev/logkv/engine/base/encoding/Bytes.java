@@ -70,4 +70,11 @@ public final class Bytes {
         }
         return copy;
     }
+
+    /** Copies a few bytes faster than a call does, but may overwrite seven more in the target. */
+    public static void copyWords(byte[] source, int from, byte[] target, int at, int count) {
+        for (int done = 0; done < count; done += Long.BYTES) {
+            Layouts.U64_IN_ARRAY.set(target, at + done, word(source, from + done));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package dev.logkv.engine.table.piece;
 
+import dev.logkv.engine.base.encoding.Bytes;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.Operation;
 import dev.logkv.engine.base.entry.Stretch;
@@ -146,11 +147,15 @@ public final class PieceCursor implements Stretch {
         in.require(known <= Math.min(length, keyEnd - keyStart));
         byte[] target = keys;
         int at = keyEnd;
-        if (length > target.length - at) {
-            target = new byte[length + Math.min(2 * target.length, KEYS_BYTES_MAX)];
+        if (length + Piece.SLACK_BYTES > target.length - at) {
+            target =
+                    new byte
+                            [length
+                                    + Piece.SLACK_BYTES
+                                    + Math.min(2 * target.length, KEYS_BYTES_MAX)];
             at = 0;
         }
-        System.arraycopy(keys, keyStart, target, at, known);
+        Bytes.copyWords(keys, keyStart, target, at, known);
         int suffixEnd = reversed ? suffix : suffix + length - shared;
         in.buildKey(next, length, shared, suffixEnd, known, target, at);
         if (entry < 0 || !in.isUniform()) {

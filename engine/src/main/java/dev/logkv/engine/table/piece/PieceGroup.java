@@ -30,6 +30,7 @@ final class PieceGroup {
     private final int first;
     private final @Nullable CacheEntry cached;
     private int asked;
+    private int misses;
 
     /** Looks for the group of a piece. */
     PieceGroup(PieceLoader loader, PieceIndex index, int piece, Access access) {
@@ -59,15 +60,16 @@ final class PieceGroup {
         return image == 0 ? null : new Rows(cached.array(), cached.start() + image);
     }
 
-    /** Counts a value that the cursor decodes, and returns whether it has decoded several. */
+    /** Counts a decoded value, or a piece without any. Returns whether there were several. */
     boolean countValue() {
         return ++asked >= ASKED_MANY;
     }
 
-    /** Counts a miss of the cache, for a piece of which the cursor has decoded much. */
+    /** Notes a piece of which the cursor has decoded much. The cache counts pairs of them. */
     void missed(StoredPiece piece) {
-        if (cached == null) {
-            loader.missed(key(), piece.likelyImageBytes(), PIECES, false, access, this::images);
+        if (cached == null && misses++ % 2 == 0) {
+            int bytes = 2 * piece.likelyImageBytes();
+            loader.missed(key(), bytes, PIECES / 2, false, access, this::images);
         }
     }
 

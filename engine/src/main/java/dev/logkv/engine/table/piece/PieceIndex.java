@@ -71,15 +71,11 @@ public final class PieceIndex implements PieceReader {
         int number = 0;
         @Nullable PieceKeys[] kept = children;
         for (int below = levelsAboveLeaves() - 1; below >= 0; below--) {
-            int slot =
-                    place != null
-                            ? Math.max(0, node.countBefore(place) - 1)
-                            : (wanted >>> (below * FAN_OUT_BITS)) & SLOT_MASK;
+            int digit = (wanted >>> (below * FAN_OUT_BITS)) & SLOT_MASK;
+            int slot = place != null ? Math.max(0, node.countBefore(place) - 1) : digit;
             number = number << FAN_OUT_BITS | slot;
-            node.require(
-                    slot < node.entries()
-                            && slot <= SLOT_MASK
-                            && (long) number << ((below + 1) * FAN_OUT_BITS) < pieces);
+            long firstPiece = (long) number << ((below + 1) * FAN_OUT_BITS);
+            node.require(slot < node.entries() && slot <= SLOT_MASK && firstPiece < pieces);
             PieceKeys child = kept == null ? null : kept[slot];
             if (child == null) {
                 long offset = node.get(Column.PIECE_OFFSET, slot);

@@ -80,10 +80,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         basesBefore = bases * SUMS;
         differencesBefore = differences * SUMS;
         int last = Column.COUNT - 1;
-        suffixes =
-                columns
-                        + byteOf(basesBefore + bases, last)
-                        + entries * byteOf(differencesBefore + differences, last);
+        int entryBytes = byteOf(differencesBefore + differences, last);
+        suffixes = columns + byteOf(basesBefore + bases, last) + entries * entryBytes;
         if (suffixes > to) {
             throw malformed(file, offset);
         }
@@ -319,8 +317,7 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
             int lengthAt = (int) keyLengths >>> WIDTH_BITS;
             int lengthBase = (int) (keyLengths >>> Integer.SIZE);
             int lengthMask = -lengthWidth & 0xff;
-            int lengthStart =
-                    lengthWidth == 0 ? sharedAt : lengthAt; // within the array, and masked
+            int lengthStart = lengthWidth == 0 ? sharedAt : lengthAt; // in bounds, and masked
             int wanted = nextByte - (matched << Byte.SIZE);
             for (; entry < stop && Integer.compareUnsigned(suffix, end) < 0; entry++) {
                 int shared = bytes[sharedAt + entry] & 0xff;
@@ -378,7 +375,8 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
     }
 
     /**
-     * Builds an entry's key, from its suffix and those of as many earlier entries as it takes.
+     * Builds an entry's key, from its suffix and those of as many earlier entries as it takes. The
+     * target needs a word of room after it.
      *
      * @param length the key's length
      * @param shared the length of its shared prefix
@@ -390,12 +388,17 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
         int missingEnd = length;
         int prefix = shared;
         int suffix = suffixEnd - (length - shared);
+        if (known == shared) {
+            require(suffix >= suffixes && suffixEnd <= end);
+            Bytes.copyWords(bytes, suffix, target, at + shared, length - shared);
+            return;
+        }
         for (int earlier = entry; ; ) {
             int from = Math.max(prefix, known);
             if (from < missingEnd) {
                 require(suffix >= suffixes && missingEnd - prefix <= end - suffix);
-                System.arraycopy(
-                        bytes, suffix + from - prefix, target, at + from, missingEnd - from);
+                int source = suffix + from - prefix;
+                System.arraycopy(bytes, source, target, at + from, missingEnd - from);
                 missingEnd = from;
             }
             if (missingEnd <= known) {
@@ -410,10 +413,11 @@ abstract sealed class PieceKeys extends Piece implements ValueSource permits Sto
 
     @Override
     public final BucketKey key(int entry) {
-        byte[] key = new byte[keyBytes(entry)];
-        int shared = sharedBytes(entry, key.length);
-        buildKey(entry, key.length, shared, suffixes + suffixBytesBefore(entry + 1), 0, key, 0);
-        return new BucketKey(bucket(entry), key);
+        int length = keyBytes(entry);
+        byte[] key = new byte[length + SLACK_BYTES];
+        int suffixEnd = suffixes + suffixBytesBefore(entry + 1);
+        buildKey(entry, length, sharedBytes(entry, length), suffixEnd, 0, key, 0);
+        return new BucketKey(bucket(entry), Arrays.copyOf(key, length));
     }
 
     /**

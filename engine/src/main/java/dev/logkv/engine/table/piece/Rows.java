@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class Rows extends Piece {
     private static final byte[] NO_IMAGE = {};
     private static final int PREFETCHED_ROWS = 32;
+    private static final int ROW_HEADER_BYTES_MAX =
+            Varint.LONG_BYTES_MAX + Operation.HEADER_BYTES_MAX;
 
     private final byte[] array;
     private final int start;
@@ -50,11 +52,7 @@ public final class Rows extends Piece {
         int head = (1 + piece.entries()) * Integer.BYTES;
         long bytesMax = head;
         for (int entry = 0; entry < piece.entries(); entry++) {
-            bytesMax +=
-                    Varint.LONG_BYTES_MAX
-                            + Operation.HEADER_BYTES_MAX
-                            + piece.keyBytes(entry)
-                            + piece.decodedBytes(entry);
+            bytesMax += ROW_HEADER_BYTES_MAX + piece.keyBytes(entry) + piece.decodedBytes(entry);
         }
         piece.require(bytesMax <= 2 * PieceHeader.COMPRESSED_BYTES_MAX);
         byte[] image = new byte[(int) bytesMax];
@@ -65,9 +63,8 @@ public final class Rows extends Piece {
         for (int entry = 0; cursor.step(); entry++) {
             Layouts.U32_IN_ARRAY.set(image, (1 + entry) * Integer.BYTES, at);
             Operation row = cursor.operation();
-            at =
-                    row.writeHeaderAndKey(
-                            image, Varint.write(image, at, cursor.sequence()), row.kind());
+            at = Varint.write(image, at, cursor.sequence());
+            at = row.writeHeaderAndKey(image, at, row.kind());
             row.copyValue(image, at);
             at += row.storedBytes();
         }
@@ -99,9 +96,8 @@ public final class Rows extends Piece {
     /** Reads the start of each row, so that the cache misses of a search overlap. */
     void prefetch() {
         int sum = 0;
-        for (int entry = 0;
-                entry < entries && mapped == null;
-                entry += 1 + entries / PREFETCHED_ROWS) {
+        int step = 1 + entries / PREFETCHED_ROWS;
+        for (int entry = 0; entry < entries && mapped == null; entry += step) {
             sum += array[row(entry)];
         }
         ReadSink.take(sum);
@@ -113,8 +109,7 @@ public final class Rows extends Piece {
         int low = 0;
         int high = entries;
         while (low < high) {
-            // Try the last entry first, because the bound at which a scan stops is mostly beyond
-            // it.
+            // Try the last entry first, because a scan mostly stops beyond it.
             int middle = low == 0 && high == entries ? high - 1 : (low + high) >>> 1;
             int order = Integer.compare(read(middle, probe).bucket(), bucket);
             if ((order != 0 ? order : probe.compareKeyTo(key)) < 0) {

@@ -100,10 +100,8 @@ public final class StoredPiece extends PieceKeys {
     /** Returns this piece, which a cursor reads in a group, or by itself if that is null. */
     StoredPiece readFor(@Nullable PieceGroup visit) {
         group = visit;
-        if (header.valuesBytes() == 0 && visit != null) {
-            visit.missed(this);
-        } else if (header.valuesBytes() == 0 && loader.cachesSingly()) {
-            offerToCache(offset());
+        if (header.valuesBytes() == 0) {
+            countMiss();
         }
         return this;
     }
@@ -115,7 +113,7 @@ public final class StoredPiece extends PieceKeys {
 
     int likelyImageBytes() {
         long entryBytes = (long) keyBytes(0) + decodedBytes(0) + Long.BYTES;
-        return (int) Math.min(entries() * entryBytes, Integer.MAX_VALUE);
+        return (int) Math.min(entries() * entryBytes, Integer.MAX_VALUE / 2);
     }
 
     private void offerToCache(long key) {
@@ -191,15 +189,9 @@ public final class StoredPiece extends PieceKeys {
 
     /** Counts a value that is asked for, and returns whether the block cache has provided it. */
     private boolean copiesFromCache(int length, byte[] target, int at) {
-        boolean isLarge = entries() == 1 && length > LARGE_BYTES;
-        if (group != null && !isLarge) {
-            if (!isOffered && group.countValue()) {
-                isOffered = true;
-                group.missed(this);
-            }
-        } else if (isOffered || !isCompressed()) {
-            return false;
-        } else if (isLarge) {
+        if (entries() > 1 || length <= LARGE_BYTES) {
+            countMiss();
+        } else if (!isOffered && isCompressed()) {
             // It has another key in the cache, so that a reader of only its key does not find it.
             Rows cached = loader.cached(valuesOffset(), access);
             if (cached != null) {
@@ -207,10 +199,19 @@ public final class StoredPiece extends PieceKeys {
                 return true;
             }
             offerToCache(valuesOffset());
-        } else if (loader.cachesSingly()) {
-            offerToCache(offset());
         }
         return false;
+    }
+
+    private void countMiss() {
+        if (!isOffered && group != null && group.countValue()) {
+            isOffered = true;
+            group.missed(this);
+        } else if (!isOffered
+                && loader.cachesSingly()
+                && (isCompressed() || header.valuesBytes() == 0)) {
+            offerToCache(offset());
+        }
     }
 
     /** Returns the offset of an entry's value among stored values of some total length. */
