@@ -124,7 +124,7 @@ final class CompressionQueue implements AutoCloseable {
     long expectedBytes(int moreBytes) {
         return writtenBytes == 0
                 ? moreBytes
-                : (waitingBytes + moreBytes) * storedBytes / writtenBytes;
+                : (long) ((double) (waitingBytes + moreBytes) * storedBytes / writtenBytes);
     }
 
     /** Stops the helper threads at their next batch. */

@@ -134,7 +134,7 @@ final class DictionaryChooser implements AutoCloseable {
     }
 
     private long compressed(long bytes) {
-        return bytes * measuredStoredBytes / Math.max(1, measuredBytes);
+        return (long) ((double) bytes * measuredStoredBytes / Math.max(1, measuredBytes));
     }
 
     /** Ends the window, and queues its batches. */

@@ -172,6 +172,6 @@ final class KeyColumns {
     }
 
     private static int bytesOf(long number) {
-        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number), Byte.SIZE);
+        return Long.BYTES - (Long.numberOfLeadingZeros(number) >>> 3);
     }
 }
