@@ -4,6 +4,7 @@ import dev.logkv.engine.backup.BackupAccess;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.serving.Upkeep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,13 @@ public final class Backup {
         this.repository = repository;
         this.listener = listener;
         this.line = line;
-        BackupAccess.setReader(backup -> backup.repository);
+        BackupAccess.set(
+                backup -> backup.repository,
+                backup ->
+                        new Backup(
+                                backup.repository.ofOneCluster(backup.line),
+                                backup.listener,
+                                RestorePoint.ANY_LINE));
     }
 
     /**
@@ -133,10 +140,10 @@ public final class Backup {
     }
 
     /**
-     * Returns a handle to the same repository whose {@code restoreUntil} methods use one timeline.
-     * A restore or a repair starts a new timeline, so several timelines can cover the same point in
-     * time. By default, a time is looked up in the timeline that was active then, and a sequence
-     * number in the newest timeline that starts before it.
+     * Returns a handle to the same repository whose restores use one timeline, unless they name a
+     * backup. A restore or a repair starts a new timeline, so several timelines can cover the same
+     * point in time. By default, a time is looked up in the timeline that was active then, and a
+     * sequence number in the newest timeline that starts before it.
      *
      * @param timeline the timeline number, as in {@link Entry#line}
      * @throws IllegalArgumentException if the number is less than 1
@@ -149,11 +156,10 @@ public final class Backup {
     }
 
     /**
-     * Returns a handle to the same repository that adopts a copy of the store as the original's
-     * replacement. {@link #create} and {@link #follow} then accept the copy although the original
-     * still exists, and {@link #prune} attributes all earlier backups to the copy from then on. One
-     * such backup is enough, unless the store has a new path each time, like a file-system snapshot
-     * with a date in its path.
+     * Returns a handle to the same repository whose backups declare their store to be the right
+     * one. That settles a dispute between copies of the store, and accepts a copy that would be
+     * refused. The other copies are refused from then on, and their backups are pruned with this
+     * store's. One such backup is enough.
      */
     public Backup adopting() {
         return new Backup(repository.adopting(), listener, line);
@@ -194,9 +200,9 @@ public final class Backup {
      *
      * @param store the store's directory
      * @throws IllegalArgumentException if there is no store, if the repository has backups of
-     *     another store, or if the store is a copy whose original is backed up here and still
-     *     exists; see {@link #adopting}. A restored copy is accepted if its original has not been
-     *     written to since the restore
+     *     another store, or if the store is a copy that lacks writes which its original has backed
+     *     up, or a copy of the files of a store that is still on this machine; see {@link
+     *     #adopting}
      * @throws LogKVException.Corruption if the store is corrupt
      */
     public Created create(Path store) {
@@ -258,16 +264,16 @@ public final class Backup {
      * Starts to back up a store continuously, on a background thread. Unlike {@link #follow}, this
      * returns at once, retries after failures and prunes by age.
      *
-     * <p>A store that was restored from this repository takes the repository over once the
-     * original's backup has been closed, or silent for 90 seconds. Backups of the original are
-     * refused from then on. If the original stays in use, the restored store is refused instead. An
-     * {@link #adopting} handle takes over in any case.
+     * <p>A restored store takes the repository over once the original's backup has been closed, or
+     * silent for 90 seconds. It is refused if the original stays in use. An original that returns
+     * later is backed up again. If both are written to, both report a dispute until one {@linkplain
+     * #adopting adopts} the repository.
      *
      * @param store the store's directory; the store may be open
      * @throws IllegalArgumentException if there is no store
      */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        return repository.start(store, policy);
+        return repository.start(store, policy, new Upkeep());
     }
 
     /**
@@ -314,9 +320,8 @@ public final class Backup {
     /**
      * Deletes all but the newest backups, and the files that only the deleted backups need. Backups
      * whose own backup file is corrupt and {@linkplain Entry#isExtra extra} backups do not count
-     * towards {@code keep}; they are deleted once they are older than the kept ones. If the
-     * repository has backups of several {@linkplain Entry#store copies of a store}, each series is
-     * pruned separately.
+     * towards {@code keep}; they are deleted once they are older than the kept ones. In a dispute,
+     * this deletes only backups of the {@linkplain Entry#store copy} that was backed up last.
      *
      * <p>In a directory, this deletes nothing while a restore is running in any process; see {@link
      * Pruned#isDeferred}.
@@ -335,12 +340,11 @@ public final class Backup {
      * @param target a new or empty directory for the store. A failed restore leaves nothing in it,
      *     unless the object store has failed; the next attempt then reuses what was downloaded
      * @throws LogKVException.Corruption if a required file is corrupt
-     * @throws IllegalArgumentException if there is no backup, or if the newest one is of a copy
-     *     whose original also has backups here; see {@link #adopting}. A restored store counts as a
-     *     copy only if its original is known to have been in use since the restore
+     * @throws IllegalArgumentException if there is no backup, or if copies of the store have
+     *     diverged and no {@linkplain #inLine timeline} is chosen
      */
     public Restored restore(Path target) {
-        return repository.restore(target, new RestorePoint.Newest(), listener);
+        return repository.restore(target, new RestorePoint.Newest(), line, listener);
     }
 
     /**
@@ -421,8 +425,7 @@ public final class Backup {
      * @param sequence the sequence number of its newest operation
      * @param time when that operation was written, or slightly later
      * @param bytes the total size of the files that it needs, including shared ones
-     * @param store its series, starting at 1: which copy of the store was backed up. A store keeps
-     *     its series when it is renamed, or restored or repaired in place
+     * @param store 1, or while copies of the store have diverged, the number of its copy from 1
      * @param source the store's host and path, for display; empty if the backup does not record
      *     them
      * @param isExtra whether this backup was made between the requested ones, as after a bulk load,

@@ -93,8 +93,8 @@ public interface ContinuousBackup extends AutoCloseable {
      *     backup
      * @param uploadedBytes the bytes written to the repository since the start
      * @param failures the number of failed attempts since the start
-     * @param problem why the backup is failing, or is waiting for another writer; empty while it
-     *     works
+     * @param problem why the backup is failing, is waiting for another writer, or has diverged from
+     *     another copy's; empty while it works
      * @param warning a problem that does not prevent restoring the newest state, such as a refused
      *     deletion
      * @param isStandingBy whether this is a replica of a cluster that currently leaves its shard's

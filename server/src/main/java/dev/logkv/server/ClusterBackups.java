@@ -90,13 +90,14 @@ public interface ClusterBackups {
      * that data. After an outage of object storage, the same call reuses the files that were
      * already downloaded.
      *
+     * @param repository {@link Backup#inLine} selects the cluster of that timeline of shard 0
      * @param target a directory without a store or shards; it is created if necessary
      * @param time the point in time, or null for each shard's newest state. The time of a write is
      *     when the uploading replica applied it, which can be after its acknowledgement
      * @param warnings receives a message for each shard that is omitted, or is older than requested
      * @return the restored stores, in the order of their new shard numbers
-     * @throws IllegalArgumentException if the target has a store, or the backups do not cover the
-     *     time
+     * @throws IllegalArgumentException if the target has a store, the backups do not cover the
+     *     time, or those of several clusters have diverged
      * @throws IllegalStateException if a slot has no usable backup
      * @throws dev.logkv.LogKVException if a backup is corrupt or cannot be read
      * @throws java.io.UncheckedIOException if the target cannot be written

@@ -1,6 +1,7 @@
 package dev.logkv.server;
 
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.control.Compactions;
@@ -83,6 +84,7 @@ public final class LogKVServer implements AutoCloseable {
     private final CertificateWatch certificates;
     private final Compactions compactions;
     private final Backups backups;
+    private final Upkeep upkeep = new Upkeep();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile @Nullable HttpPort http;
 
@@ -181,7 +183,7 @@ public final class LogKVServer implements AutoCloseable {
     }
 
     private Committer committer(LogKV served) {
-        return new StoreCommitter(served, options.get(Option.DURABILITY));
+        return new StoreCommitter(served, options.get(Option.DURABILITY), upkeep);
     }
 
     private static IllegalStateException alreadyServed() {
@@ -271,7 +273,7 @@ public final class LogKVServer implements AutoCloseable {
             core.shutdown().enable(() -> ended.complete(true));
         }
         if (!deployment.isLoading()) {
-            backups.start();
+            backups.start(upkeep);
         }
         core.start();
         certificates.start();
@@ -396,7 +398,7 @@ public final class LogKVServer implements AutoCloseable {
         // Stop waiting if the event loop dies.
         var _ = ended.exceptionally(served::completeExceptionally);
         served.join();
-        backups.start();
+        backups.start(upkeep);
     }
 
     private static void checkIsStandalone(ServerOptions options) {

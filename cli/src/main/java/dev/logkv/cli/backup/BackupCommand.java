@@ -24,6 +24,7 @@ import dev.logkv.server.spi.SlotRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,8 +100,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--adopt",
             description =
-                    "Accept this store as the replacement of the one that was backed up, and"
-                            + " let --keep delete the earlier backups too. Needed only once.")
+                    "Declare that this store, or this node's cluster, is the right one. That settles a dispute, refuses the other copies, and lets --keep delete their backups. Needed only once.")
     private boolean adopt;
 
     @Option(names = "--follow", description = "Back up continuously until Ctrl-C.")
@@ -143,6 +143,16 @@ public final class BackupCommand implements Callable<Integer> {
                         .toList();
         if (shards.isEmpty()) {
             throw CommandFailure.unusable("the cluster node in " + node + " holds no shard");
+        }
+        if (adopt && ServerBackups.leader(repository.shard(0)).isPresent()) {
+            UUID cluster =
+                    ReplicaReader.load().shard(NodeLayout.store(node, shards.getFirst())).cluster();
+            ServerBackups.settle(repository, cluster);
+            context.streams()
+                    .say(
+                            "the cluster %s has adopted %s, and its nodes continue the backups"
+                                    .formatted(cluster, repository.location()));
+            return ExitCodes.OK;
         }
         List<Integer> earlier = repository.shards();
         if (shards.equals(List.of(0))
@@ -225,7 +235,7 @@ public final class BackupCommand implements Callable<Integer> {
             prune(backup, keep);
         }
         out.flush();
-        BackupText.warning(backup.list()).ifPresent(context.streams()::say);
+
         return ExitCodes.OK;
     }
 

@@ -20,8 +20,8 @@ public final class BackupText {
     }
 
     /**
-     * Returns a warning that names the newest backup of each copy of the store, if the repository
-     * has backups of several copies.
+     * Returns a warning that names the newest backup of each copy of the store, if their backups
+     * have diverged.
      */
     static Optional<String> warning(Backup.Listing listing) {
         Map<Integer, Backup.Entry> newest = new TreeMap<>();
@@ -30,8 +30,7 @@ public final class BackupText {
             return Optional.empty();
         }
         return Optional.of(
-                ("the repository has backups of %s copies of the store, and --keep applies to each: %s."
-                                + " If one copy has replaced the others, back up that copy once with --adopt")
+                "the backups of %s copies of the store have diverged, so a restore needs --line: %s. To keep one copy, back it up once with --adopt"
                         .formatted(
                                 newest.size(),
                                 newest.values().stream()
@@ -40,10 +39,9 @@ public final class BackupText {
     }
 
     private static String text(Backup.Entry newest) {
-        return "%s up to backup %s"
+        return "timeline %s%s"
                 .formatted(
-                        newest.source().isEmpty() ? "timeline " + newest.line() : newest.source(),
-                        newest.number());
+                        newest.line(), newest.source().isEmpty() ? "" : " from " + newest.source());
     }
 
     /** Returns the summary line of a restore. */

@@ -222,7 +222,7 @@ public final class BackupsCommand implements Callable<Integer> {
                         Humanize.count(verified.problems().size()),
                         read,
                         verified.sound().isEmpty()
-                                ? "no backup can be restored"
+                                ? "no backup can be restored to its end"
                                 : "can be restored: backup " + numbers(verified.sound()));
     }
 

@@ -98,9 +98,7 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--line",
             paramLabel = "N",
             description =
-                    "With --until or --sequence: the timeline to restore from. Default: the"
-                            + " one in use at that time, or the newest that starts before that sequence"
-                            + " number.")
+                    "The timeline to restore from; for a cluster, that of shard 0. Default: the one that has all writes, or with --until the one in use at that time, or with --sequence the newest that starts before that number.")
     private @Nullable Integer line;
 
     @Option(
@@ -113,23 +111,32 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (line != null && (moment == null || moment.backup != null)) {
-            throw CommandFailure.usage("--line needs --until or --sequence");
+        if (line != null && moment != null && moment.backup != null) {
+            throw CommandFailure.usage("--backup already selects a timeline; omit --line");
         }
         Instant time = moment == null ? null : moment.time;
         Backup repository = key.open(location);
-        boolean isNumbered = line != null || (moment != null && time == null);
-        List<Integer> shards = ShardRestore.shardsOf(repository, time);
+        boolean isNumbered = moment != null && time == null;
+        List<Integer> shards =
+                moment != null
+                                && moment.backup != null
+                                && ServerBackups.leader(repository.shard(0)).isPresent()
+                                && !repository.isEmpty()
+                        ? List.of()
+                        : ShardRestore.shardsOf(repository, time);
+        boolean isCluster =
+                !shards.isEmpty()
+                        && ServerBackups.leader(repository.shard(shards.getFirst())).isPresent();
         if (shards.isEmpty()) {
             restore(repository, target);
-        } else if (isNumbered) {
+        } else if (isNumbered || (line != null && !isCluster)) {
             throw CommandFailure.usage(
                     "backup, sequence and timeline numbers differ between shards; restore a single shard, as in 'logkv restore %s %s'"
                             .formatted(
                                     repository.shard(shards.getFirst()).location(),
                                     NodeLayout.store(target, shards.getFirst())));
-        } else if (ServerBackups.leader(repository.shard(shards.getFirst())).isPresent()) {
-            restoreCluster(repository, time);
+        } else if (isCluster) {
+            restoreCluster(line == null ? repository : repository.inLine(line), time);
         } else {
             restoreShards(repository, shards);
         }
@@ -203,11 +210,9 @@ public final class RestoreCommand implements Callable<Integer> {
             context.streams().out().line(BackupText.summary(restored, restored.store()));
         }
         context.streams().out().flush();
-        Backup.Listing listing = source.list();
-        if (moment == null) {
-            BackupText.warning(listing).ifPresent(context.streams()::say);
-        } else if (line == null && moment.sequence != null) {
-            tellOtherLines(listing, restored, moment.sequence);
+
+        if (line == null && moment != null && moment.sequence != null) {
+            tellOtherLines(source.list(), restored, moment.sequence);
         }
     }
 

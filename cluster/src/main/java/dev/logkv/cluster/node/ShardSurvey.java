@@ -1,6 +1,7 @@
 package dev.logkv.cluster.node;
 
 import dev.logkv.Backup;
+import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.ClusterBackups;
 import dev.logkv.server.spi.ShardOwner;
 import dev.logkv.server.spi.Topology;
@@ -27,7 +28,8 @@ public final class ShardSurvey implements ClusterBackups {
 
     @Override
     public List<Integer> shardsInUse(Backup repository, @Nullable Instant time) {
-        List<Integer> shards = repository.shards();
+        List<Integer> shards =
+                ServerBackups.isFounderKept(repository) ? List.of() : repository.shards();
         // A cluster takes precedence over the standalone store that it replaced, although that
         // store's backups may be newer, or encrypted with a key that has since been removed.
         boolean isReplaced =
@@ -109,7 +111,9 @@ public final class ShardSurvey implements ClusterBackups {
         if (repository.shards().isEmpty()) {
             throw new IllegalArgumentException(noCluster(repository));
         }
-        return new ClusterRestore(repository, target, time, staleSlots, warnings).run();
+        return new ClusterRestore(
+                        ServerBackups.ofOneCluster(repository), target, time, staleSlots, warnings)
+                .run();
     }
 
     private static String noCluster(Backup repository) {

@@ -5,9 +5,11 @@ import dev.logkv.cluster.base.Decoder;
 import dev.logkv.cluster.base.Encoder;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.server.spi.Effects;
+import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.Write;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The content of an entry in a shard's Raft log. */
 public sealed interface Entry {
@@ -30,7 +32,22 @@ public sealed interface Entry {
     record Basis(long term, long predecessor) {}
 
     /** The writes of a round: a group of commands that commit together. There may be no writes. */
-    record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {}
+    record Round(Basis basis, long millis, List<Effects.Changes> changes) implements Entry {
+        /** An empty change, which marks a round as {@linkplain Effects#isUpkeep upkeep}. */
+        private static final Effects.Changes UPKEEP =
+                new Effects.Changes(Replica.STATE_BUCKET, List.of(), List.of());
+
+        static List<Effects.Changes> changesOf(Effects effects) {
+            return effects.isUpkeep() && !effects.buckets().isEmpty()
+                    ? Stream.concat(effects.buckets().stream(), Stream.of(UPKEEP)).toList()
+                    : effects.buckets();
+        }
+
+        /** Returns whether no client has asked for the changes, which may be none. */
+        static boolean isUpkeep(List<Effects.Changes> changes) {
+            return changes.isEmpty() || changes.getLast().equals(UPKEEP);
+        }
+    }
 
     /**
      * Part of an encoded round that is too large for one log entry. Each fragment's basis names the

@@ -16,6 +16,7 @@ import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.base.UnusableException;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,7 @@ public final class ReplicaStore implements AutoCloseable {
     private Applied written;
     private volatile Leftovers leftovers;
     private volatile Replica.@Nullable Observer observer;
+    private final Upkeep upkeep = new Upkeep();
 
     /**
      * The store's sequence number just before the latest write, which may still be in progress; -1
@@ -395,6 +398,10 @@ public final class ReplicaStore implements AutoCloseable {
         }
     }
 
+    Upkeep upkeep() {
+        return upkeep;
+    }
+
     /** Hashes all live entries outside the cluster's own bucket. */
     public Cluster.Digest digest() {
         Applied at;
@@ -528,15 +535,28 @@ public final class ReplicaStore implements AutoCloseable {
         if (current != null) {
             current.beforeApply(sequence, reported);
         }
+        LongSupplier write =
+                () -> {
+                    var count = new AtomicLong();
+                    store.write(
+                            batch -> {
+                                changes.accept(batch.useDeletionReserve());
+                                count.set(batch.count() + 1L);
+                                long sequenceMax = sequence + count.get() + spareSequences;
+                                batch.put(
+                                        state,
+                                        APPLIED_KEY,
+                                        new Applied.Stored(next, sequenceMax).encode());
+                            },
+                            Durability.BUFFERED);
+                    return count.get();
+                };
         try {
-            store.write(
-                    batch -> {
-                        changes.accept(batch.useDeletionReserve());
-                        long sequenceMax = sequence + batch.count() + 1 + spareSequences;
-                        batch.put(
-                                state, APPLIED_KEY, new Applied.Stored(next, sequenceMax).encode());
-                    },
-                    Durability.BUFFERED);
+            if (Entry.Round.isUpkeep(reported)) {
+                upkeep.write(store, write);
+            } else {
+                var _ = write.getAsLong();
+            }
         } catch (RuntimeException | Error e) {
             writeSequence = -1;
             current = observer;

@@ -10,6 +10,7 @@ import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.Voter;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
 import dev.logkv.server.spi.NotCommittedException;
@@ -178,6 +179,11 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
+    public Upkeep upkeep() {
+        return store.upkeep();
+    }
+
+    @Override
     public void observe(Observer observer) {
         store.observe(observer);
     }
@@ -222,7 +228,7 @@ public final class ShardReplica implements Replica {
         Entry.Basis begun = Objects.requireNonNull(basis, "no round has begun");
         view.activity().record();
         basis = null;
-        Entry round = split.entryOf(new Entry.Round(begun, millis, effects.buckets()));
+        Entry round = split.entryOf(new Entry.Round(begun, millis, Entry.Round.changesOf(effects)));
         if (round instanceof Entry.Round && effects.buckets().isEmpty() && !effects.sawExpiry()) {
             return confirm(begun, round);
         }

@@ -1,28 +1,29 @@
 package dev.logkv.engine.backup;
 
-import static dev.logkv.engine.backup.repository.Ownership.Mode.MANUAL;
-
 import dev.logkv.Backup;
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
+import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.continuous.BackupFollower;
 import dev.logkv.engine.backup.continuous.FullRepository;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Reports;
+import dev.logkv.engine.backup.format.Roster;
 import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.ClusterChoice;
 import dev.logkv.engine.backup.repository.ForwardingStorage;
 import dev.logkv.engine.backup.repository.LogHold;
 import dev.logkv.engine.backup.repository.ObjectStore;
-import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.repository.ShardRole;
 import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.backup.repository.Waiting;
 import dev.logkv.engine.backup.restore.RepositoryCheck;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.backup.restore.Restorer;
@@ -31,13 +32,13 @@ import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.DiskFileSystem;
-import dev.logkv.engine.base.fs.Entropy;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.base.task.ThreadScheduler;
 import dev.logkv.engine.log.retention.Hold;
 import dev.logkv.engine.serving.BackupReplica;
 import dev.logkv.engine.serving.Leader;
+import dev.logkv.engine.serving.Upkeep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,10 +48,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 /**
  * Backs the public {@link Backup} class: the operations on one backup repository. File I/O runs on
@@ -73,18 +74,14 @@ public final class BackupRepository {
      *
      * @param scheduler provides the threads for file I/O
      * @param clock timestamps the backups
-     * @param random generates the branch ids of restored stores
      */
     public BackupRepository(
-            FileSystem fileSystem,
-            Scheduler scheduler,
-            InstantSource clock,
-            RandomGenerator random,
-            RepositorySite site) {
+            FileSystem fileSystem, Scheduler scheduler, InstantSource clock, RepositorySite site) {
+
         this(
                 clock,
                 new RepositoryPaths(fileSystem, scheduler, site, null, false, null),
-                new Restorer(clock, random));
+                new Restorer(clock));
     }
 
     private BackupRepository(InstantSource clock, RepositoryPaths places, Restorer restorer) {
@@ -105,8 +102,7 @@ public final class BackupRepository {
 
     private static BackupRepository real(RepositorySite site) {
         var scheduler = new ThreadScheduler("logkv-backup-");
-        return new BackupRepository(
-                new DiskFileSystem(), scheduler, InstantSource.system(), Entropy::nextLong, site);
+        return new BackupRepository(new DiskFileSystem(), scheduler, InstantSource.system(), site);
     }
 
     /** See {@link Backup#adopting}. */
@@ -142,7 +138,44 @@ public final class BackupRepository {
 
     /** See {@link dev.logkv.engine.tool.ServerBackups#leader}. */
     public Optional<Leader> leader() {
-        return inspect((from, ignored) -> from.lastLeader());
+        return inspect((from, ignored) -> from.head()).leader();
+    }
+
+    /** See {@link dev.logkv.engine.tool.ServerBackups#isFounderKept}. */
+    public boolean isFounderKept() {
+        Head first = inspect((from, ignored) -> from.shard(0).head());
+        return first.leader().isPresent()
+                && first.roster().members().size() == 1
+                && first.founder().isPresent();
+    }
+
+    /** See {@link dev.logkv.engine.tool.ServerBackups#ofOneCluster}. */
+    public BackupRepository ofOneCluster(int line) {
+        return new BackupRepository(
+                clock,
+                places,
+                restorer.choosing(inspect((from, ignored) -> ClusterChoice.of(from, line))));
+    }
+
+    /** See {@link dev.logkv.engine.tool.ServerBackups#settle}. */
+    public void settle(UUID cluster) {
+        for (int shard : shards()) {
+            RepositoryPaths of = places.shard(shard);
+            if (inspect((_, _) -> of.head()).roster().member(cluster).isPresent()) {
+                outwait(
+                        "adopt",
+                        ProgressListener.NONE,
+                        ignored -> {
+                            of.amend(roster ->
+                                    roster.member(cluster).map(roster::settledFor).orElse(roster));
+                            return shard;
+                        });
+            } else if (shard == 0) {
+                throw new IllegalArgumentException(
+                        location()
+                                + " does not know this cluster; start its nodes once with --backup-adopt");
+            }
+        }
     }
 
     private BackupRepository with(RepositoryPaths others) {
@@ -156,11 +189,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#shards}. */
     public List<Integer> shards() {
-        return inspect((from, ignored) -> from.site().shardNames(places.fileSystem())).stream()
-                .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
-                .map(Integer::valueOf)
-                .sorted()
-                .toList();
+        return inspect((from, ignored) -> from.shards());
     }
 
     /** See {@link Backup#isEmpty}. */
@@ -201,32 +230,42 @@ public final class BackupRepository {
     }
 
     /** See {@link Backup#start}. */
-    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        BackgroundBackup backup = unstarted(store, policy);
+    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy, Upkeep upkeep) {
+        BackgroundBackup backup = unstarted(store, policy, upkeep);
         places.scheduler().detach("continuous", backup::run);
         return backup;
     }
 
-    /** Returns a continuous backup whose cycles the caller runs. */
     public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy) {
+        return unstarted(store, policy, new Upkeep());
+    }
+
+    /** Returns a continuous backup whose cycles the caller runs. */
+    public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy, Upkeep upkeep) {
         return call(
                 FOLLOW,
                 ignored -> {
                     places.checkSource(store);
-                    return new BackgroundBackup(places, clock, store, policy);
+                    return new BackgroundBackup(places, clock, store, policy, upkeep);
                 });
     }
 
     /** See {@link Backup#create}. */
     public Backup.Created create(Path store, ProgressListener listener) {
         List<String> warnings = new ArrayList<>();
+        Takeover takeover = takeover(store, Takeover.Mode.ONCE);
         Backup.Created made =
                 outwait(
                         "make a backup in",
                         listener,
-                        (predecessor, told) -> createLocked(store, predecessor, warnings, told));
+                        told -> createLocked(store, takeover, warnings, told));
+        Optional.ofNullable(takeover.dispute()).ifPresent(warnings::add);
         log(warnings);
         return made;
+    }
+
+    private Takeover takeover(Path store, Takeover.Mode mode) {
+        return new Takeover(places, clock, store, mode, Roster.NO_PERIOD, new Upkeep());
     }
 
     /** See {@link Backup#keepLog}. */
@@ -252,85 +291,107 @@ public final class BackupRepository {
             Predicate<? super Backup.Created> shouldContinue,
             ProgressListener listener) {
         checkKeep(keep);
-        BackupFollower follower =
-                outwait(
-                        FOLLOW,
-                        listener,
-                        (predecessor, ignored) -> follower(store, predecessor, every, keep));
-        try {
-            while (true) {
-                Backup.Created made =
-                        places.call(
-                                FOLLOW,
-                                listener,
-                                told -> {
-                                    follower.cycle(told);
-                                    return follower.created();
-                                });
-                log(follower.warnings());
-                if (!shouldContinue.test(made)) {
-                    if (places.site() instanceof RepositorySite.Remote) {
-                        // Commit the current time as restorable. While the store is idle, cycles
-                        // only rarely record their time in an object store.
-                        places.call(
-                                FOLLOW,
-                                listener,
-                                ignored -> {
-                                    follower.copyLast();
-                                    return store;
-                                });
-                    }
+        Takeover takeover = takeover(store, Takeover.Mode.FOLLOW);
+        for (String told = null; ; pause(Waiting.POLL_MILLIS)) {
+            BackupFollower follower =
+                    outwait(FOLLOW, listener, ignored -> follower(store, takeover, every, keep));
+            try {
+                if (takeover.dispute() != null && told == null) {
+                    follower.warnings().add(takeover.dispute());
+                }
+                told = takeover.dispute();
+                if (!followUntilTurnEnds(follower, shouldContinue, listener)) {
                     return;
                 }
-                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(CYCLE_MILLIS));
+            } catch (LogKVException.Locked fenced) {
+                if (!call(FOLLOW, ignored -> takeover.hasRival())) {
+                    throw fenced;
+                }
+            } finally {
+                call(
+                        FOLLOW,
+                        ignored -> {
+                            follower.close();
+                            return store;
+                        });
             }
-        } finally {
-            call(
-                    FOLLOW,
-                    ignored -> {
-                        follower.close();
-                        return store;
-                    });
         }
     }
 
-    /** An attempt that claims the repository. */
-    private interface Attempt<T> {
-        T run(Predecessor predecessor, ProgressListener listener) throws IOException;
+    /** Runs cycles until another writer needs the repository, or returns false at the end. */
+    private boolean followUntilTurnEnds(
+            BackupFollower follower,
+            Predicate<? super Backup.Created> shouldContinue,
+            ProgressListener listener) {
+        while (true) {
+            boolean mustYield =
+                    places.call(
+                            FOLLOW,
+                            listener,
+                            told -> {
+                                follower.cycle(told);
+                                return follower.mustYield();
+                            });
+            log(follower.warnings());
+            if (!shouldContinue.test(follower.created())) {
+                if (places.site() instanceof RepositorySite.Remote) {
+                    // Commit the current time as restorable. While the store is idle, cycles
+                    // only rarely record their time in an object store.
+                    places.call(
+                            FOLLOW,
+                            listener,
+                            ignored -> {
+                                follower.copyLast();
+                                return follower;
+                            });
+                }
+                return false;
+            } else if (mustYield) {
+                return true;
+            }
+            pause(CYCLE_MILLIS);
+        }
     }
 
-    /** Repeats an attempt until the repository's last writer is known to be gone, or alive. */
-    private <T> T outwait(String name, ProgressListener listener, Attempt<T> attempt) {
-        var predecessor = new Predecessor(places.scheduler());
+    private void pause(long millis) {
+        places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** Repeats an attempt to claim the repository for as long as another writer goes first. */
+    private <T> T outwait(String name, ProgressListener listener, RepositoryPaths.Work<T> attempt) {
         for (boolean isFirst = true; ; isFirst = false) {
             try {
-                return places.call(name, listener, told -> attempt.run(predecessor, told));
-            } catch (Predecessor.Waiting waiting) {
+                return places.call(name, listener, attempt);
+            } catch (Waiting waiting) {
                 if (isFirst) {
                     log(new ArrayList<>(List.of("waiting: " + waiting.getMessage())));
                 }
                 listener.progress(0, 0); // lets the caller cancel
-                places.scheduler().pause(TimeUnit.MILLISECONDS.toNanos(Predecessor.POLL_MILLIS));
+                pause(waiting.pauseMillis());
             }
         }
     }
 
-    private BackupFollower follower(Path store, Predecessor predecessor, Duration every, int keep)
+    private BackupFollower follower(Path store, Takeover takeover, Duration every, int keep)
             throws IOException {
         places.checkSource(store);
-        Repository repository = places.openLocked();
+        Repository repository = takeover.open(ignored -> {});
         try {
             long heldBytes = Math.max(places.hold(store).bytes(), Hold.BYTES_MAX);
-            return new BackupFollower(
-                    places,
-                    clock,
-                    store,
-                    repository,
-                    Takeover.prepare(
-                            places, store, repository, MANUAL, predecessor, clock.millis()),
-                    new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
-                    new FullRepository(places, store, predecessor),
-                    () -> BackupFollower.Order.RUN);
+            var follower =
+                    new BackupFollower(
+                            places,
+                            clock,
+                            store,
+                            repository,
+                            takeover.prepare(repository),
+                            new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
+                            new FullRepository(places, store),
+                            () -> BackupFollower.Order.RUN);
+            if (takeover.dispute() != null) {
+                follower.resumeTurn();
+            }
+            return follower;
         } catch (Throwable failure) {
             Cleanup.after(failure, repository::close);
             throw failure;
@@ -338,15 +399,13 @@ public final class BackupRepository {
     }
 
     private Backup.Created createLocked(
-            Path store, Predecessor predecessor, List<String> warnings, ProgressListener listener)
+            Path store, Takeover takeover, List<String> warnings, ProgressListener listener)
             throws IOException {
         long began = System.nanoTime();
         places.checkSource(store);
         // Lock before reading the store, so that no existing backup can be newer than this one.
-        try (Repository repository = places.openLocked()) {
-            Head.Claim claim =
-                    Takeover.prepare(
-                            places, store, repository, MANUAL, predecessor, clock.millis());
+        try (Repository repository = takeover.open(ignored -> {})) {
+            Head.Claim claim = takeover.prepare(repository);
             BackupWriter.Written written = null;
             for (boolean isFirst = true; written == null; isFirst = false) {
                 try {
@@ -414,7 +473,8 @@ public final class BackupRepository {
                 listener,
                 (from, told) -> {
                     try (Repository repository = from.open()) {
-                        Backup.Verified verified = RepositoryCheck.run(repository, told);
+                        Backup.Verified verified =
+                                RepositoryCheck.run(repository, clock.millis(), told);
                         if (!verified.isSound() || !verified.sound().isEmpty()) {
                             return verified;
                         }
@@ -422,7 +482,7 @@ public final class BackupRepository {
                     // Every backup that was read has since been pruned. Only this second pass
                     // blocks pruning; otherwise regular verification could block it forever.
                     try (Repository repository = from.openShared()) {
-                        return RepositoryCheck.run(repository, told);
+                        return RepositoryCheck.run(repository, clock.millis(), told);
                     }
                 });
     }

@@ -3,6 +3,7 @@ package dev.logkv.server.control;
 import dev.logkv.Backup;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.BackupState;
@@ -116,9 +117,10 @@ public final class Backups implements AutoCloseable {
     /**
      * Starts the backups, without waiting for the repository.
      *
+     * @param upkeep that of a standalone server's store
      * @throws IllegalArgumentException if the store is in memory, or contains the repository
      */
-    public void start() {
+    public void start(Upkeep upkeep) {
         if (cluster != null) {
             cluster.reportBackups(this::state);
         }
@@ -131,7 +133,10 @@ public final class Backups implements AutoCloseable {
         } else {
             add(
                     new Source(store, 0, SlotRange.ALL),
-                    new Running(target.repository.start(directory(store), target.policy), null));
+                    new Running(
+                            ServerBackups.start(
+                                    target.repository, directory(store), target.policy, upkeep),
+                            null));
         }
     }
 
@@ -351,7 +356,8 @@ public final class Backups implements AutoCloseable {
                                             to.repository,
                                             directory(source.store),
                                             to.policy,
-                                            duty),
+                                            duty,
+                                            replica.upkeep()),
                                     duty));
                 }
             } catch (RuntimeException | OutOfMemoryError e) {

@@ -184,6 +184,9 @@ final class Savepoints {
                 if (command.has(Flag.WRITE)) {
                     execution.markWritten();
                 }
+                if (!command.has(Flag.READONLY)) {
+                    overlay.markClientWrite();
+                }
             }
             overlay.release();
         } catch (RuntimeException | Error e) {

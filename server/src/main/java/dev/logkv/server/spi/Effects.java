@@ -18,8 +18,14 @@ import java.util.List;
  *     disk space that is reserved for deletions
  * @param sawExpiry whether the round may have treated data as expired. If so, later rounds must not
  *     use an earlier time, at which that data would reappear
+ * @param isUpkeep whether no client has asked for any of the changes, as for those of expiry
  */
-public record Effects(List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry) {
+public record Effects(
+        List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry, boolean isUpkeep) {
+    /** Creates the changes of clients. */
+    public Effects(List<Changes> buckets, long bytes, boolean grows, boolean sawExpiry) {
+        this(buckets, bytes, grows, sawExpiry, false);
+    }
 
     /** The changes to one bucket. The ranges are deleted first; each key has at most one write. */
     public record Changes(String bucket, List<Range> deletedRanges, Collection<Write> writes) {

@@ -1,6 +1,7 @@
 package dev.logkv.server.spi;
 
 import dev.logkv.LogKV;
+import dev.logkv.engine.serving.Upkeep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -23,6 +24,11 @@ public interface Replica extends Committer {
 
     /** Returns the store, which only commits may change. Any thread may call this. */
     LogKV store();
+
+    /** Returns which of the store's writes are not those of clients. Any thread may call this. */
+    default Upkeep upkeep() {
+        return new Upkeep();
+    }
 
     /**
      * Starts a round, before it reads any data. The round may be abandoned without a commit.

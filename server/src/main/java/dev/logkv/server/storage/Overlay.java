@@ -83,6 +83,7 @@ public final class Overlay {
     private long accesses;
     private boolean grows;
     private boolean sawExpiry;
+    private boolean isUpkeep = true;
     private boolean isRoundFull;
     private @Nullable CommandException refusal;
     private Predicate<String> isRefused = _ -> true;
@@ -379,6 +380,11 @@ public final class Overlay {
         return bytes - savepoints.getFirst().bytes() > budget.loopWriteBytesMax() / 2;
     }
 
+    /** Records that a client's command has written; see {@link Effects#isUpkeep}. */
+    public void markClientWrite() {
+        isUpkeep = false;
+    }
+
     /** Records that a command that can add data has written; see {@link Effects#grows}. */
     public void markGrowing() {
         grows = true;
@@ -417,7 +423,7 @@ public final class Overlay {
                     changed.add(view.changes());
                 }
             });
-            return new Effects(changed, bytes, grows, sawExpiry);
+            return new Effects(changed, bytes, grows, sawExpiry, isUpkeep);
         } finally {
             // Reset even after an OutOfMemoryError: the next round must not commit these writes.
             bytes = 0;
@@ -426,6 +432,7 @@ public final class Overlay {
             spiller = null;
             grows = false;
             sawExpiry = false;
+            isUpkeep = true;
             discardViews();
         }
     }

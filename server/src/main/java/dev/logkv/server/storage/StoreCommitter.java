@@ -5,6 +5,7 @@ import dev.logkv.Durability;
 import dev.logkv.LogKV;
 import dev.logkv.engine.serving.ServingBatch;
 import dev.logkv.engine.serving.ServingBucket;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.spi.Committer;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
@@ -18,8 +19,14 @@ public final class StoreCommitter implements Committer {
     private final LogKV store;
     private final Durability durability;
     private final Headroom headroom;
+    private final Upkeep upkeep;
 
     public StoreCommitter(LogKV store, Durability durability) {
+        this(store, durability, new Upkeep());
+    }
+
+    public StoreCommitter(LogKV store, Durability durability, Upkeep upkeep) {
+        this.upkeep = upkeep;
         this.store = store;
         this.durability = durability;
         headroom = new Headroom(store::headroomBytes);
@@ -53,8 +60,10 @@ public final class StoreCommitter implements Committer {
     public CompletableFuture<@Nullable Void> commit(Effects effects) {
         try {
             headroom.count(effects);
-            if (!effects.buckets().isEmpty()) {
-                write(effects);
+            if (!effects.buckets().isEmpty() && effects.isUpkeep()) {
+                upkeep.write(store, () -> write(effects));
+            } else if (!effects.buckets().isEmpty()) {
+                var _ = write(effects);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             headroom.invalidate();
@@ -63,10 +72,13 @@ public final class StoreCommitter implements Committer {
         return CompletableFuture.<@Nullable Void>completedFuture(null);
     }
 
-    private void write(Effects effects) {
+    /** Writes the changes, and returns their number. */
+    private long write(Effects effects) {
+        long count = 0;
         List<Bucket> buckets = new ArrayList<>();
         for (Effects.Changes changes : effects.buckets()) {
             buckets.add(store.bucket(changes.bucket()));
+            count += changes.deletedRanges().size() + changes.writes().size();
         }
         store.write(
                 batch -> {
@@ -79,5 +91,6 @@ public final class StoreCommitter implements Committer {
                     }
                 },
                 durability);
+        return count;
     }
 }

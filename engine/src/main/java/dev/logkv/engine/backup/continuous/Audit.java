@@ -42,6 +42,11 @@ final class Audit {
         return repository.catalog().chain().losses() != auditedLosses;
     }
 
+    /** Omits the first audit, which lists all objects. */
+    void skip() {
+        auditedLosses = 0;
+    }
+
     /** Makes an audit due. */
     void request() {
         auditedLosses = -1;
@@ -88,7 +93,7 @@ final class Audit {
         }
         auditedLosses = repository.catalog().chain().losses();
         long missing = repository.countMissing();
-        lacksObjects = !objects.hasAll(repository.contents().backups().getLast());
+        lacksObjects = !objects.hasAll(repository.kept().getLast());
         if (lacksObjects) {
             objects.warnings.add(
                     "objects are missing or archived in " + location + ", and are uploaded again");

@@ -6,16 +6,16 @@ import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.BackupFollower.Order;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.repository.Inheritance;
-import dev.logkv.engine.backup.repository.Ownership;
-import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
 import dev.logkv.engine.backup.repository.Takeover;
+import dev.logkv.engine.backup.repository.Waiting;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.task.OutOfMemory;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.base.task.SystemLog;
+import dev.logkv.engine.serving.Upkeep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A repository has one writer: claiming the repository fences off the previous writer, whose
  * commits then fail. This backup keeps its claim through failures, because a new claim after an
  * outage would fence off any machine that has replaced it meanwhile. If this backup is fenced off
- * itself, it claims the repository again only when {@link Standby} allows that.
+ * itself, it claims the repository again when its {@link Takeover} allows that.
  */
 public final class BackgroundBackup implements ContinuousBackup {
     private static final long CLOSE_MILLIS = 10_000;
@@ -52,11 +52,12 @@ public final class BackgroundBackup implements ContinuousBackup {
     private static final long RETRY_MILLIS_MAX = 60_000;
 
     /**
-     * The retry pause from which a shard reports a failure while it waits for shard 0 to take the
-     * repository over. The pauses double up to this one, so the first report comes after 31
-     * seconds.
+     * The number of attempts after which a shard reports that it waits for shard 0: half a minute.
      */
-    private static final long WAITING_MILLIS = 16_000;
+    private static final int QUIET_WAITS_MAX = 5;
+
+    /** How often a backup that closes waits for its turn. */
+    private static final int LAST_WAITS_MAX = 8;
 
     /**
      * The pause after a first failure, and between the cycles of a replica that is not backing up.
@@ -93,7 +94,7 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private volatile boolean isStandingBy;
     private final Standby standby;
-    private final Predecessor predecessor;
+    private final Takeover takeover;
 
     // The following fields are accessed only by the backup's thread.
     /** The time up to which a replica had all writes when it first caught up with its leader. */
@@ -107,7 +108,13 @@ public final class BackgroundBackup implements ContinuousBackup {
      */
     private @Nullable AutoCloseable unclosed;
 
-    private boolean isFenced;
+    /** Whether the last follower was closed for another writer's turn. */
+    private boolean hasYielded;
+
+    /** What the last cycle has waited for, or null; and how many cycles in a row have waited. */
+    private Waiting.@Nullable For awaited;
+
+    private int waits;
     private boolean hasTried;
 
     /** Whether the store's hold was a marker, and the backup has not begun yet. */
@@ -117,15 +124,22 @@ public final class BackgroundBackup implements ContinuousBackup {
     private long pauseMillis;
 
     public BackgroundBackup(
-            RepositoryPaths places, InstantSource clock, Path store, Policy policy) {
+            RepositoryPaths places, InstantSource clock, Path store, Policy policy, Upkeep upkeep) {
         this.places = places;
         this.scheduler = places.scheduler();
         this.clock = clock;
         this.store = store;
         this.policy = policy;
         this.standby = new Standby(places, clock, store, policy.interval());
-        this.predecessor = new Predecessor(scheduler);
-        this.whenFull = new FullRepository(places, store, predecessor);
+        this.takeover =
+                new Takeover(
+                        places,
+                        clock,
+                        store,
+                        Takeover.Mode.CONTINUOUS,
+                        policy.retention().toMillis(),
+                        upkeep);
+        this.whenFull = new FullRepository(places, store);
         this.isStandingBy = places.role() != null;
     }
 
@@ -169,8 +183,20 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** Runs the last cycle, and releases the repository. */
     public void finish() {
         stopping.complete(true);
-        if (!isAbandoned && !isFenced) {
-            cycle(true);
+        for (int i = 0; !isAbandoned && i <= LAST_WAITS_MAX; i++) {
+            boolean wasWriter = follower != null;
+            long pause = cycle(true);
+            if (awaited == Waiting.For.TURN) {
+                scheduler.pause(pause * 1_000_000);
+            } else if (!wasWriter || follower != null || hasYielded) {
+                break; // otherwise it was fenced off, and may claim the repository again
+            }
+        }
+        if (awaited == Waiting.For.TURN || awaited == Waiting.For.SILENCE) {
+            closeProblem =
+                    "the backup to %s was still waiting, and lacks the writes of this run. Keep the store until its next run"
+                            .formatted(places.site().text());
+            SystemLog.logNow(Level.WARNING, closeProblem);
         }
         closeFollower();
         restoreMarker();
@@ -178,6 +204,8 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private long cycle(boolean isLast) {
         long began = scheduler.millis();
+        waits = awaited == null ? 0 : waits + 1;
+        awaited = null;
         try {
             scheduler.checkMemory();
             Throwable failure = unreported;
@@ -191,30 +219,32 @@ public final class BackgroundBackup implements ContinuousBackup {
                 problem = isStandingBy ? null : problem;
                 return PAUSE_MILLIS_MIN;
             }
-            if (problem != null && !isAbandoned && !current.hasFailedBase()) {
-                problem = null;
-                SystemLog.logNow(
-                        Level.INFO, "the backup to " + places.site().text() + " works again");
+            if (!isAbandoned && !current.hasFailedBase()) {
+                succeed();
+            }
+            if (current.mustYield()) {
+                hasYielded = true;
+                closeFollower();
+                return Math.max(Waiting.POLL_MILLIS, policy.interval().toMillis());
             }
             return Math.max(0, began + policy.interval().toMillis() - scheduler.millis());
         } catch (CancellationException closed) {
             return 0;
-        } catch (Predecessor.Waiting waiting) {
-            describe(waiting);
-            if (isLast) {
-                SystemLog.logNow(
-                        Level.WARNING,
-                        "the backup to %s was still waiting, and lacks the writes of this run. Keep the store until its next run"
-                                .formatted(places.site().text()));
+        } catch (Waiting waiting) {
+            awaited = waiting.event;
+            if (awaited == Waiting.For.WRITES) {
+                earlierReach = new BackupFollower.Reach(takeover.sequence(), clock.millis());
+                succeed();
+            } else if (awaited == Waiting.For.FIRST_SHARD
+                    ? isLast || waits >= QUIET_WAITS_MAX
+                    : awaited == Waiting.For.SILENCE || takeover.dispute() == null) {
+                describe(waiting);
             }
-            return Predecessor.POLL_MILLIS;
+            return waiting.pauseMillis();
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
             mustResume = true;
-            if (!(e instanceof Ownership.Waiting) || isLast || pauseMillis >= WAITING_MILLIS) {
-                report(e);
-            }
+            report(e);
             if (e instanceof LogKVException.Locked && follower != null) {
-                isFenced = true;
                 closeFollower();
             }
             boolean isOutage =
@@ -222,15 +252,26 @@ public final class BackgroundBackup implements ContinuousBackup {
                             || e instanceof UncheckedIOException
                             || OutOfMemory.caused(e);
             if (isOutage) {
-                predecessor.noteFailure();
+                takeover.noteFailure();
             }
             // A copy could take a repository that this backup is slow to claim again.
             long pauseMillisMax =
                     isOutage || e instanceof LogKVException.Locked
                             ? OUTAGE_MILLIS_MAX
-                            : e instanceof Ownership.Waiting ? WAITING_MILLIS : RETRY_MILLIS_MAX;
+                            : RETRY_MILLIS_MAX;
             pauseMillis = Math.clamp(2 * pauseMillis, PAUSE_MILLIS_MIN, pauseMillisMax);
             return pauseMillis;
+        }
+    }
+
+    /** Notes that the repository has the store's writes. Only a dispute is then a problem. */
+    private void succeed() {
+        String dispute = takeover.dispute();
+        if (dispute != null) {
+            describe(new IllegalArgumentException(dispute));
+        } else if (problem != null) {
+            problem = null;
+            SystemLog.logNow(Level.INFO, "the backup to " + places.site().text() + " works again");
         }
     }
 
@@ -262,6 +303,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
         if (current == null && !(isLast && isStandingBy)) {
             isStandingBy = !standby.isDueAt(role.replica());
+            hasYielded &= !isStandingBy;
         }
         return isStandingBy;
     }
@@ -300,7 +342,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             BackupFollower begun = takeOver();
             wasMarker = false;
             return begun;
-        } catch (Predecessor.Waiting | Ownership.Waiting waiting) {
+        } catch (Waiting waiting) {
             throw waiting;
         } catch (IllegalArgumentException refusal) {
             restoreMarker();
@@ -319,15 +361,15 @@ public final class BackgroundBackup implements ContinuousBackup {
     }
 
     private BackupFollower takeOver() throws IOException {
-        Repository repository = openLocked();
+        Repository repository = takeover.open(directory -> unclosed = directory);
         unclosed = repository;
         try {
-            if (!isFenced) { // a backup that is fenced off polls, and so reads only the head
-                var ignored = repository.contents();
-            }
-            standby.check(repository, isFenced);
+            var ignored = repository.contents();
             ShardRole role = places.role();
-            Head.Claim claim = prepare(repository);
+            if (role != null) {
+                standby.check(repository, role.replica());
+            }
+            Head.Claim claim = takeover.prepare(repository);
             Inheritance inherited =
                     role != null && repository.contents().backups().isEmpty()
                             ? Inheritance.of(role)
@@ -338,10 +380,9 @@ public final class BackgroundBackup implements ContinuousBackup {
             if (isAbandoned) {
                 throw new CancellationException();
             }
-            isFenced = false;
             var begun =
                     new BackupFollower(
-                            places.adopting(),
+                            places,
                             clock,
                             store,
                             repository,
@@ -357,13 +398,16 @@ public final class BackgroundBackup implements ContinuousBackup {
                                     policy.interval().toMillis()),
                             whenFull,
                             this::order);
-            if (caughtUpMillis != null) {
+            if (hasYielded) {
+                begun.audit().skip();
+            } else if (caughtUpMillis != null) {
                 begun.fork(caughtUpMillis);
                 SystemLog.logNow(
                         Level.INFO,
                         "this node backs up to %s from now on, and uploads the files that are not there"
                                 .formatted(places.site().text()));
             }
+            hasYielded = false;
             follower = begun;
             unclosed = null;
             mustResume = true;
@@ -372,26 +416,6 @@ public final class BackgroundBackup implements ContinuousBackup {
             Cleanup.after(failure, this::closeUnclosed);
             throw failure;
         }
-    }
-
-    private Repository openLocked() throws IOException {
-        try {
-            return places.openLocked(directory -> unclosed = directory);
-        } catch (LogKVException.Locked running) {
-            predecessor.noteLock();
-            // Watch the lock's holder, and prefer a refusal that says why this store has no backup.
-            try (Repository repository = places.openForHead()) {
-                if (repository != null && !isFenced) {
-                    var ignored = prepare(repository).apply(repository.head());
-                }
-            }
-            throw running;
-        }
-    }
-
-    private Head.Claim prepare(Repository repository) throws IOException {
-        Ownership.Mode mode = isFenced ? Ownership.Mode.RETURNING : Ownership.Mode.CONTINUOUS;
-        return Takeover.prepare(places, store, repository, mode, predecessor, clock.millis());
     }
 
     private Order order() {
@@ -417,7 +441,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                 "the backup to %s is %s: %s"
                         .formatted(
                                 places.site().text(),
-                                cause instanceof Predecessor.Waiting ? "waiting" : "failing",
+                                cause instanceof Waiting ? "waiting" : "failing",
                                 isExpected ? cause.getMessage() : cause);
         // A former leader expects its successor to take over.
         boolean isHandover =
@@ -472,7 +496,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         return new Status(
                 reach != null || isProtected,
                 Duration.ofMillis(isProtected ? 0 : Math.max(0, clock.millis() - sinceMillis)),
-                reach == null ? 0 : reach.backup().sequence(),
+                reach == null ? 0 : reach.sequence(),
                 earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
                 failures.get(),
                 Optional.ofNullable(unreported)

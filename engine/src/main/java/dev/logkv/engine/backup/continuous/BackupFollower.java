@@ -11,9 +11,9 @@ import dev.logkv.engine.backup.continuous.Step.Log;
 import dev.logkv.engine.backup.continuous.Step.Stop;
 import dev.logkv.engine.backup.continuous.Step.Work;
 import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.Lineage;
 import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
-import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.Job;
@@ -24,7 +24,6 @@ import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
-import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.backup.writer.BackupWriter;
 import dev.logkv.engine.backup.writer.LogTail;
 import dev.logkv.engine.backup.writer.RetentionRule;
@@ -85,11 +84,11 @@ public final class BackupFollower implements AutoCloseable {
     private record Base(BackupWriter writer, long beganNanos, boolean isLast) {}
 
     /**
-     * The latest backup in the repository, and how up to date it is.
+     * How up to date the latest backup is.
      *
      * @param millis the time up to which the backup contains all writes, by this machine's clock
      */
-    record Reach(StoredBackup backup, long millis) {}
+    record Reach(long sequence, long millis) {}
 
     private final RepositoryPaths places;
     private final InstantSource clock;
@@ -129,6 +128,7 @@ public final class BackupFollower implements AutoCloseable {
     private @Nullable LogTail tail;
 
     private volatile @Nullable Reach reach;
+    private @Nullable StoredBackup latest;
 
     /**
      * The backed-up files that are known to match the store's files, and need no new comparison.
@@ -155,8 +155,7 @@ public final class BackupFollower implements AutoCloseable {
     private OptionalLong forkMillis = OptionalLong.empty();
 
     /**
-     * Claims a repository for writing, and places a hold on the store's log. The caller has checked
-     * that the store may be backed up to this repository.
+     * Claims a repository for writing, and places a hold on the store's log.
      *
      * @param repository is closed with this object, but not if this throws
      */
@@ -192,8 +191,11 @@ public final class BackupFollower implements AutoCloseable {
     /** Returns null, or the failure if there is no room. */
     private @Nullable IOException tryClaim(Head.Claim claim) throws IOException {
         try {
-            hold.begin(schedule.heldBytes, clock.millis());
-            repository.claim(claim);
+            repository.claim(found -> {
+                Head next = claim.apply(found);
+                hold.begin(schedule.heldBytes, clock.millis()); // only in a store that is accepted
+                return next;
+            });
             return null;
         } catch (IOException e) {
             if (!ObjectStore.isFull(e)) {
@@ -304,11 +306,6 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void beginCopy(boolean isLast) throws IOException {
-        // Stop if a cluster has begun to back up to this directory. The cluster cannot claim a
-        // directory that a standalone store's backup has locked, so the lock holder must check.
-        if (places.role() == null && isLocal() && places.hasCluster()) {
-            throw Ownership.ofCluster(places.site().text());
-        }
         copyMillis = places.scheduler().millis() + schedule.copyMillis;
         if (tail != null) {
             // A null retention means that the caller is Backup.follow. If its repository is local,
@@ -364,7 +361,7 @@ public final class BackupFollower implements AutoCloseable {
         bases.begin(clock.millis(), tail == null);
         if (rule() instanceof RetentionRule.ByAge rule
                 && tail != null
-                && bases.isRedundant(Series.all(repository.contents().backups()).getLast(), rule)
+                && bases.isRedundant(repository.kept(), rule)
                 && !tail.hasOtherTables()) {
             return;
         }
@@ -375,7 +372,7 @@ public final class BackupFollower implements AutoCloseable {
         if (hold.bytes() == 0) {
             // The hold is gone, so the store was replaced. Check the new store before placing a
             // hold in it: it may be a copy, or an unrelated store that must not be modified.
-            Takeover.accept(places, store, repository.contents(), clock.millis(), forkMillis);
+            repository.writer().accept(repository, forkMillis);
             hold.begin(schedule.heldBytes, clock.millis());
         }
 
@@ -426,7 +423,7 @@ public final class BackupFollower implements AutoCloseable {
         Set<String> spared = precedesBase ? places.files(store) : Set.of();
         deletion = Sweep.begin(repository, rule(), spared, new ProgressCounter(listener, 0));
         if (tail != null) {
-            tail.rebase(repository.contents().backups().getLast());
+            tail.rebase(repository.kept().getLast());
         }
     }
 
@@ -503,6 +500,11 @@ public final class BackupFollower implements AutoCloseable {
         return isCovered;
     }
 
+    /** Returns whether another writer needs a turn with the repository. */
+    public boolean mustYield() throws IOException {
+        return repository.writer().mustYield(repository);
+    }
+
     Audit audit() {
         return audit;
     }
@@ -547,8 +549,8 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     /**
-     * Returns the latest backup and how up to date it is, or null before the first commit. Any
-     * thread may call this.
+     * Returns how up to date the latest backup is, or null before the first commit. Any thread may
+     * call this.
      */
     @Nullable Reach reach() {
         return reach;
@@ -575,17 +577,13 @@ public final class BackupFollower implements AutoCloseable {
             audit.request();
         }
         wasFull = false;
-        Ownership.Accepted accepted =
-                Takeover.accept(places, store, contents, clock.millis(), forkMillis);
+        Ownership.Accepted accepted = repository.writer().accept(repository, forkMillis);
         StoredBackup previous = accepted.previous();
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
 
-        if (previous != null
-                && !whenFull.prefersBase()
-                && previous.number() + 1 == contents.nextNumber()
-                && repository.objects().hasAll(previous)) {
+        if (previous != null && !whenFull.prefersBase() && repository.objects().hasAll(previous)) {
             try {
                 tail =
                         LogTail.open(
@@ -593,7 +591,8 @@ public final class BackupFollower implements AutoCloseable {
                                 store,
                                 repository,
                                 forkMillis.isEmpty()
-                                                && (reach != null || isReusable(previous, accepted))
+                                                && isReusable(
+                                                        previous, accepted.lineage(), contents)
                                         ? previous
                                         : previous.asExtra(
                                                 contents.nextNumber(), accepted.lineage()));
@@ -604,20 +603,33 @@ public final class BackupFollower implements AutoCloseable {
         }
         if (reach == null && schedule.retention != null) {
             bases.resume(
-                    tail == null ? List.of() : contents.backups(),
-                    completeMillis(),
-                    clock.millis());
+                    tail == null ? List.of() : repository.kept(), completeMillis(), clock.millis());
         }
     }
 
-    private static boolean isReusable(StoredBackup previous, Ownership.Accepted accepted) {
-        return previous.isExtra()
-                && previous.lineage().isAdopting()
-                && previous.lineage().location().equals(accepted.lineage().location());
+    /** Continues like {@link #resume}, and on the schedule of the store's earlier turns. */
+    public void resumeTurn() throws IOException {
+        audit.skip();
+        resume();
+        bases.resume(
+                tail == null ? List.of() : repository.kept(), completeMillis(), clock.millis());
+    }
+
+    /**
+     * In a dispute, each store extends its own newest backup; otherwise only the last one grows.
+     */
+    private boolean isReusable(StoredBackup previous, Lineage own, RepositoryListing contents) {
+        Lineage its = previous.lineage();
+        return (reach != null || previous.isExtra())
+                && (contents.isDisputed() || previous.number() + 1 == contents.nextNumber())
+                && its.series() == own.series()
+                && its.fork().equals(own.fork())
+                && its.location().equals(own.location());
     }
 
     private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
-        reach = new Reach(made, completeMillis);
+        latest = made;
+        reach = new Reach(made.sequence(), completeMillis);
         forkMillis = OptionalLong.empty();
         if (made.end().segment() != heldSegment) {
             hold.release(made, clock.millis());
@@ -627,7 +639,7 @@ public final class BackupFollower implements AutoCloseable {
 
     /** Returns the latest backup, which must exist. */
     StoredBackup latest() {
-        return Objects.requireNonNull(reach).backup;
+        return Objects.requireNonNull(latest);
     }
 
     /** Describes the {@link #latest} backup. */

@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup.continuous;
 
-import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.writer.RetentionRule;
 import java.time.Duration;
@@ -95,18 +94,16 @@ final class BaseSchedule {
      * is also made if the newest backup's begin is unknown, since its predecessor is then kept for
      * as long as it grows.
      */
-    boolean isRedundant(Series series, RetentionRule.ByAge rule) {
-        int second = series.backups().size() - 2;
+    boolean isRedundant(List<StoredBackup> backups, RetentionRule.ByAge rule) {
+        int second = backups.size() - 2;
+        StoredBackup newest = backups.getLast();
         boolean displaces =
                 second >= 0
-                        && rule.firstNeeded(RetentionRule.Dated.of(series)) > second
-                        && !series.backups()
-                                .get(second)
-                                .allFiles()
-                                .equals(series.newest().allFiles());
-        return series.newest().sequence() == baseSequence
+                        && rule.firstNeeded(RetentionRule.Dated.of(backups)) > second
+                        && !backups.get(second).allFiles().equals(newest.allFiles());
+        return newest.sequence() == baseSequence
                 && !displaces
-                && RetentionRule.Dated.hasKnownBegin(series.newest());
+                && RetentionRule.Dated.hasKnownBegin(newest);
     }
 
     void begin(long nowMillis, boolean hasGap) {

@@ -2,7 +2,6 @@ package dev.logkv.engine.backup.continuous;
 
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.writer.RetentionRule;
@@ -55,14 +54,13 @@ public final class FullRepository {
 
     private final RepositoryPaths places;
     private final Path store;
-    private final Predecessor predecessor;
+
     private @Nullable Situation last;
     private long repeatMillis;
     private boolean prefersBase;
     private boolean omitsLog;
 
-    public FullRepository(RepositoryPaths places, Path store, Predecessor predecessor) {
-        this.predecessor = predecessor;
+    public FullRepository(RepositoryPaths places, Path store) {
         this.places = places;
         this.store = store;
     }
@@ -83,22 +81,15 @@ public final class FullRepository {
         omitsLog = false;
     }
 
-    /**
-     * Prunes a repository that has had no room for a claim, and returns whether it did. A mere copy
-     * may have the wrong retention, so one backup goes at a time until the writer has room to show
-     * that it is alive.
-     */
+    /** Prunes a repository that has had no room for a claim, and returns whether it did. */
     boolean reclaimForClaim(Repository repository, RetentionRule rule) throws IOException {
-        return prune(
-                repository,
-                predecessor.isWatching() ? new RetentionRule.OldestOf(rule) : rule,
-                Set.of());
+        return prune(repository, rule, Set.of());
     }
 
     /** Prunes a repository that has had no room for an upload. */
     Outcome reclaim(Repository repository, RetentionRule rule, Upload failed, long nowMillis)
             throws IOException {
-        List<StoredBackup> backups = repository.reload().backups();
+        List<StoredBackup> backups = repository.reload().keptBy(repository.series());
         boolean hasExpired = Sweep.hasExpired(repository, rule);
         Set<String> files;
         try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
@@ -118,7 +109,7 @@ public final class FullRepository {
 
     private boolean prune(Repository repository, RetentionRule rule, Set<String> spared)
             throws IOException {
-        List<StoredBackup> backups = repository.contents().backups();
+        List<StoredBackup> backups = repository.kept();
         var situation =
                 new Situation(
                         backups.isEmpty() ? 0 : backups.getLast().sequence(), spared, omitsLog);

@@ -1,13 +1,12 @@
 package dev.logkv.engine.backup.continuous;
 
-import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.repository.HeadChain;
-import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.serving.BackupReplica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,10 +17,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an inactive continuous backup may become the repository's writer, by watching the
- * repository's {@link Head}. A backup is inactive if another writer has fenced it off, or if
- * another replica backs up its shard. Engine threads only and not thread-safe, except for {@link
- * #reachedMillis()} and {@link #isProtected()}.
+ * Decides when a replica becomes the writer of its shard's repository, by watching the {@link
+ * Head}. Engine threads only and not thread-safe, except for {@link #reachedMillis()} and {@link
+ * #isProtected()}.
  */
 final class Standby {
 
@@ -115,27 +113,11 @@ final class Standby {
         return false;
     }
 
-    /**
-     * Checks that this backup may claim the repository that it has opened. A backup that was fenced
-     * off may do so once the other writer, such as a manual backup or prune, has finished or
-     * stopped committing.
-     *
-     * @throws LogKVException.Locked if the backup must keep waiting
-     */
-    void check(Repository repository, boolean isFenced) throws IOException {
+    /** Checks that the repository that a replica has opened does not name a better writer. */
+    void check(Repository repository, BackupReplica replica) throws IOException {
         read(repository);
-        boolean isDue =
-                !isFenced || head.isReleased() || repository.objects().isLocal() || isSilent();
-        ShardRole role = places.role();
-        if (role != null) {
-            UUID cluster = role.replica().identity().cluster();
-            boolean isOwn =
-                    head.isOf(cluster) && Objects.equals(head.node(cluster), role.replica().node());
-            // If the head names another node or cluster, Ownership.claim decides on the takeover.
-            isDue = wants(role.replica()) && (isDue || !isOwn);
-        }
-        if (!isDue) {
-            throw Ownership.fencedOff();
+        if (!wants(replica)) {
+            throw Takeover.fencedOff();
         }
     }
 
@@ -167,11 +149,9 @@ final class Standby {
         Head found = repository.head();
         HeadChain chain = repository.catalog().chain();
         ShardRole role = places.role();
-        if (role != null) {
-            UUID cluster = role.replica().identity().cluster();
-            reach(found.isOf(cluster) ? repository.catalog().newestMillis() : 0);
-        }
-        if (isProtected || !Objects.equals(found.owner(), head.owner())) {
+        UUID cluster = Objects.requireNonNull(role).replica().identity().cluster();
+        reach(found.isOf(cluster) ? repository.catalog().newestMillis() : 0);
+        if (isProtected || !Objects.equals(found.node(cluster), head.node(cluster))) {
             restarts = 0;
         } else if (!Objects.equals(chain.author(), author)) {
             restarts++;

@@ -37,7 +37,7 @@ public final class BackupDump {
         if (lineage.location().isKnown()) {
             text.line("  source          %s", printable(lineage.location().text()));
             text.line(
-                    "  series          from backup %d%s",
+                    "  series          %d%s",
                     lineage.series(), lineage.isAdopting() ? ", and all before it" : "");
             text.line("  timeline        %d", lineage.fork().number());
             text.line("  kind            %s", backup.isExtra() ? "extra" : "scheduled");

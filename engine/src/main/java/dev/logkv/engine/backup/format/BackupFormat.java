@@ -30,13 +30,14 @@ public final class BackupFormat {
     static final int HEADER_BYTES = 92;
 
     /** The format version of new backups, and the newest that this release reads. */
-    static final short VERSION = 3;
+    static final short VERSION = 4;
 
-    // Flags of version 2. On disk: never renumber.
+    // The flags of the lineage. On disk: never renumber.
     private static final int EXTRA = 1;
     private static final int ADOPTING = 2;
     private static final int EXACT_FORK = 4;
     private static final int FIXED_HOST = 8;
+    private static final int CURRENT = 16;
 
     /** The size of the lineage, excluding its strings. */
     private static final int LINEAGE_BYTES = 44;
@@ -60,12 +61,18 @@ public final class BackupFormat {
 
     private BackupFormat() {}
 
-    /** Encodes a backup. A backup without chunks stays in format version 1 or 2. */
+    /** Encodes a backup, in the oldest format version that can hold it. */
     public static byte[] toBytes(StoredBackup backup) {
         byte[] version = VersionFormat.toBytes(backup.version());
         boolean hasLineage = backup.lineage().location().isKnown();
         byte[] lineage = hasLineage ? lineageBytes(backup) : new byte[0];
-        boolean hasChunks = backup.references().anyMatch(file -> !file.chunks().isEmpty());
+        boolean isNewest =
+                backup.lineage().isCurrent()
+                        || backup.references()
+                                .flatMap(file -> file.chunks().stream())
+                                .anyMatch(Chunk::isPacked);
+        boolean hasChunks =
+                isNewest || backup.references().anyMatch(file -> !file.chunks().isEmpty());
         int length =
                 HEADER_BYTES
                         + version.length
@@ -82,7 +89,7 @@ public final class BackupFormat {
         Envelope.write(
                 header,
                 Envelope.KIND_BACKUP,
-                (short) (hasChunks ? VERSION : hasLineage ? 2 : 1),
+                (short) (isNewest ? VERSION : hasChunks ? 3 : hasLineage ? 2 : 1),
                 HEADER_BYTES,
                 backup.storeId(),
                 backup.number());
@@ -174,7 +181,8 @@ public final class BackupFormat {
                 (backup.isExtra() ? EXTRA : 0)
                         | (lineage.isAdopting() ? ADOPTING : 0)
                         | (lineage.fork().isExact() ? EXACT_FORK : 0)
-                        | (lineage.isHostFixed() ? FIXED_HOST : 0));
+                        | (lineage.isHostFixed() ? FIXED_HOST : 0)
+                        | (lineage.isCurrent() ? CURRENT : 0));
         out.putInt(backup.feeds().size());
         out.putLong(lineage.series());
         out.putLong(lineage.fork().number());
@@ -300,7 +308,13 @@ public final class BackupFormat {
             throw new IllegalArgumentException("the path of the store is empty");
         }
         return new Lineage(
-                location, series, (flags & ADOPTING) != 0, fork, line, (flags & FIXED_HOST) != 0);
+                location,
+                series,
+                (flags & ADOPTING) != 0,
+                fork,
+                line,
+                (flags & FIXED_HOST) != 0,
+                (flags & CURRENT) != 0);
     }
 
     private static String text(ByteBuffer in) {

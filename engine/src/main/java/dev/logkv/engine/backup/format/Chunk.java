@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  * @param digest see {@link dev.logkv.engine.backup.repository.ObjectStore#digest}
  * @param generation the {@linkplain dev.logkv.engine.backup.repository.BackupCatalog#generation
  *     generation} in which it was first written
+ * @param isPacked whether the object may be compressed. Its name then has the chunk's length
  */
-public record Chunk(long offset, int bytes, UUID digest, long generation) {
+public record Chunk(long offset, int bytes, UUID digest, long generation, boolean isPacked) {
 
     /**
      * The maximum size of a chunk: large enough to amortize the cost of a request, and small enough
@@ -26,14 +27,19 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
 
     private static final Pattern NAME =
             Pattern.compile(
-                    "[0-9]{12}-[0-9]{1,18}-[0-9a-f]{32}-[0-9]{1,18}\\.(table|values|log|backup)");
+                    "[0-9]{12}-[0-9]{1,18}-[0-9a-f]{32}-[0-9]{1,18}(-[0-9]{1,7})?\\.(table|values|log|backup)");
+
+    public Chunk(long offset, int bytes, UUID digest, long generation) {
+        this(offset, bytes, digest, generation, false);
+    }
 
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }
 
     /**
-     * Parses an object name, which must satisfy {@link #isName}, into a chunk of the given size.
+     * Parses an object name, which must satisfy {@link #isName}, into a chunk. It gets the given
+     * size, unless the name has one.
      */
     public static Chunk named(String name, int bytes) {
         String[] parts = name.split("[-.]");
@@ -41,7 +47,13 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
                 new UUID(
                         HexFormat.fromHexDigitsToLong(parts[2], 0, 16),
                         HexFormat.fromHexDigitsToLong(parts[2], 16, 32));
-        return new Chunk(Long.parseLong(parts[1]), bytes, digest, Long.parseLong(parts[3]));
+        boolean isPacked = parts.length > 5;
+        return new Chunk(
+                Long.parseLong(parts[1]),
+                isPacked ? Integer.parseInt(parts[4]) : bytes,
+                digest,
+                Long.parseLong(parts[3]),
+                isPacked);
     }
 
     /** Returns whether a chunk's name contains the given digest. */
@@ -58,19 +70,32 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
     }
 
     static Chunk read(ByteBuffer in, long offset) {
-        int bytes = in.getInt();
-        var chunk = new Chunk(offset, bytes, new UUID(in.getLong(), in.getLong()), in.getLong());
-        if (bytes < 1 || chunk.generation < 0) {
+        int length = in.getInt();
+        var chunk =
+                new Chunk(
+                        offset,
+                        length & Integer.MAX_VALUE,
+                        new UUID(in.getLong(), in.getLong()),
+                        in.getLong(),
+                        length < 0);
+        if (chunk.bytes < 1
+                || (chunk.isPacked && chunk.bytes > BYTES_MAX)
+                || chunk.generation < 0) {
             throw new IllegalArgumentException("not a chunk: " + chunk);
         }
         return chunk;
     }
 
     void write(ByteBuffer out) {
-        out.putInt(bytes)
+        out.putInt(isPacked ? bytes | Integer.MIN_VALUE : bytes)
                 .putLong(digest.getMostSignificantBits())
                 .putLong(digest.getLeastSignificantBits())
                 .putLong(generation);
+    }
+
+    /** Returns the size below which the object is certainly truncated. */
+    public int storedBytesMin() {
+        return isPacked ? 1 : bytes;
     }
 
     public long end() {
@@ -85,6 +110,7 @@ public record Chunk(long offset, int bytes, UUID digest, long generation) {
                 + hex(digest)
                 + "-"
                 + generation
+                + (isPacked ? "-" + bytes : "")
                 + file.substring(file.indexOf('.'));
     }
 

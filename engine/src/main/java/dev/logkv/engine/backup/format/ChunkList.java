@@ -12,7 +12,7 @@ import java.util.UUID;
 final class ChunkList extends AbstractList<Chunk> implements RandomAccess {
     /**
      * The number of longs per chunk: its end offset, the two halves of its digest, and its
-     * generation.
+     * generation, which is inverted if the chunk is packed.
      */
     private static final int FIELDS = 4;
 
@@ -26,7 +26,7 @@ final class ChunkList extends AbstractList<Chunk> implements RandomAccess {
             fields[at++] = chunk.end();
             fields[at++] = chunk.digest().getMostSignificantBits();
             fields[at++] = chunk.digest().getLeastSignificantBits();
-            fields[at++] = chunk.generation();
+            fields[at++] = chunk.isPacked() ? ~chunk.generation() : chunk.generation();
         }
     }
 
@@ -37,7 +37,8 @@ final class ChunkList extends AbstractList<Chunk> implements RandomAccess {
                 offset(at),
                 (int) (fields[at] - offset(at)),
                 new UUID(fields[at + 1], fields[at + 2]),
-                fields[at + 3]);
+                Math.max(fields[at + 3], ~fields[at + 3]),
+                fields[at + 3] < 0);
     }
 
     @Override

@@ -1,11 +1,12 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Roster.Member;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.encoding.NumberedName;
 import dev.logkv.engine.serving.Leader;
-import dev.logkv.engine.tree.version.StoreIds;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
@@ -27,44 +28,60 @@ import org.jspecify.annotations.Nullable;
  * The root object of a repository, which lists the backups and identifies their writer. Format:
  * docs/format/backup.md.
  *
- * @param isReleased whether its writer has finished
  * @param generation see {@link dev.logkv.engine.backup.repository.BackupCatalog#generation}
- * @param owner the store that is backed up continuously, even if it has no backup yet; null if
- *     none. For a shard, it has the id of that store's node
  * @param leaders the last leader of each cluster that has written, oldest first
  * @param backups the chunk with the metadata of each backup, by number
- * @param growth the {@linkplain BackupFormat#growthBytes current log} of the newest backup; empty
- *     if its chunk is up to date
+ * @param growing the number of the backup whose log grows
+ * @param growth its {@linkplain BackupFormat#growthBytes current log}; empty if its chunk is up to
+ *     date
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Head(
-        boolean isReleased,
+        Use use,
         long generation,
-        @Nullable Owner owner,
+        Roster roster,
         List<Leader> leaders,
         SortedMap<Long, Chunk> backups,
+        long growing,
         byte[] growth) {
-
     public static final Head EMPTY =
-            new Head(true, 0, null, List.of(), Collections.emptySortedMap(), new byte[0]);
+            new Head(
+                    Use.RELEASED,
+                    0,
+                    Roster.EMPTY,
+                    List.of(),
+                    Collections.emptySortedMap(),
+                    0,
+                    new byte[0]);
 
     // On disk: never change.
     public static final String PREFIX = "head-";
     private static final int HEADER_BYTES = 48;
     private static final int BODY_CHECKSUM = 40;
-    private static final int FIXED_BYTES = 20;
-    private static final int LEADER_BYTES = 36;
+    private static final int FIXED_BYTES = 40;
     private static final int OWNER_BYTES = 32;
-    private static final int RELEASED = 1;
+    private static final int LEADER_BYTES = 36;
+    private static final int MEMBER_BYTES = 68;
+    private static final short VERSION = 2;
+
+    /** The flag of version 1 that an owner follows. */
     private static final int OWNED = 2;
 
-    private static final short VERSION = 1;
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{12}");
+
+    /** The state of the head's writer. On disk: never reorder. */
+    public enum Use {
+        RUNNING,
+        RELEASED,
+        /** It finishes by itself, so a continuous backup that it has fenced off waits for that. */
+        BRIEF
+    }
 
     /** Identifies a store among its restored and repaired copies. */
     public record Owner(UUID storeId, UUID branch) {
-        public long restoredMillis() {
-            return StoreIds.restoredMillis(branch).orElse(0);
+        private void write(ByteBuffer out) {
+            putId(out, storeId);
+            putId(out, branch);
         }
     }
 
@@ -72,7 +89,7 @@ public record Head(
      * Decides whether a writer may take over a repository, given the head that it would replace.
      */
     public interface Claim {
-        /** Returns the head with its new owner or leader, or throws to refuse the takeover. */
+        /** Returns the head with its new writer, or throws to refuse the takeover. */
         Head apply(Head found) throws IOException;
     }
 
@@ -99,47 +116,51 @@ public record Head(
         return leaders.reversed().stream().findFirst();
     }
 
-    public Optional<UUID> cluster() {
-        return leader().map(Leader::cluster);
-    }
-
     /** Returns whether the leader that wrote last belongs to the given cluster. */
     public boolean isOf(UUID cluster) {
-        return cluster().equals(Optional.of(cluster));
+        return leader().filter(last -> last.cluster().equals(cluster)).isPresent();
     }
 
     /** Returns the node of a cluster that backs the shard up, or null if none is recorded. */
     public @Nullable UUID node(UUID cluster) {
-        return owner != null && isOf(cluster) ? owner.storeId : null;
+        return roster.member(cluster).map(member -> member.id().branch()).orElse(null);
     }
 
-    public Head ledBy(Leader leader, @Nullable UUID node) {
+    /** Returns the member that stands for the store from which a shard's cluster was made. */
+    public Optional<Member> founder() {
+        return roster.members().stream()
+                .filter(member ->
+                        leaders.stream()
+                                .noneMatch(any -> any.cluster().equals(member.id().storeId())))
+                .findAny();
+    }
+
+    public boolean isReleased() {
+        return use == Use.RELEASED;
+    }
+
+    public Head ledBy(Leader leader) {
         List<Leader> all = new ArrayList<>(leaders);
         all.removeIf(known -> known.cluster().equals(leader.cluster()));
         all.add(leader);
-        return new Head(
-                isReleased,
-                generation,
-                node == null ? null : new Owner(node, new UUID(0, 0)),
-                all,
-                backups,
-                growth);
+        return new Head(use, generation, roster, all, backups, growing, growth);
     }
 
-    public Head ownedBy(Owner store) {
-        return new Head(isReleased, generation, store, leaders, backups, growth);
+    public Head with(Use other) {
+        return new Head(other, generation, roster, leaders, backups, growing, growth);
     }
 
-    public Head claimed() {
-        return new Head(false, generation, owner, leaders, backups, growth);
+    public Head with(Roster other) {
+        return new Head(use, generation, other, leaders, backups, growing, growth);
     }
 
-    public Head released() {
-        return new Head(true, generation, owner, leaders, backups, growth);
+    public Head with(SortedMap<Long, Chunk> others, long grown, byte[] log) {
+        return new Head(use, generation, roster, leaders, others, grown, log);
     }
 
     public Head inGeneration(long least) {
-        return new Head(isReleased, Math.max(generation, least), owner, leaders, backups, growth);
+        return new Head(
+                use, Math.max(generation, least), roster, leaders, backups, growing, growth);
     }
 
     public Head without(Collection<Long> numbers) {
@@ -148,11 +169,9 @@ public record Head(
         }
         SortedMap<Long, Chunk> others = new TreeMap<>(backups);
         others.keySet().removeAll(numbers);
-        return with(others, growth);
-    }
-
-    public Head with(SortedMap<Long, Chunk> others, byte[] log) {
-        return new Head(isReleased, generation, owner, leaders, others, log);
+        return numbers.contains(growing)
+                ? with(others, 0, new byte[0])
+                : with(others, growing, growth);
     }
 
     /**
@@ -165,16 +184,21 @@ public record Head(
                 new byte
                         [HEADER_BYTES
                                 + FIXED_BYTES
-                                + (owner == null ? 0 : OWNER_BYTES)
+                                + roster.members().size() * MEMBER_BYTES
+                                + roster.refused().size() * OWNER_BYTES
                                 + leaders.size() * LEADER_BYTES
                                 + backups.size() * (Long.BYTES + Chunk.ENTRY_BYTES)
                                 + growth.length];
         ByteBuffer out = body(bytes);
-        out.putInt((isReleased ? RELEASED : 0) | (owner == null ? 0 : OWNED)).putLong(generation);
-        if (owner != null) {
-            putId(out, owner.storeId);
-            putId(out, owner.branch);
+        out.putInt(use.ordinal()).putLong(generation).putLong(growing);
+        out.putInt(roster.stamp()).putInt(roster.members().size());
+        for (Member member : roster.members()) {
+            member.id().write(out.putLong(member.series()));
+            out.putLong(member.place()).putInt(member.standing().ordinal());
+            out.putLong(member.sequence()).putLong(member.keptMillis());
         }
+        out.putInt(roster.refused().size());
+        roster.refused().forEach(loser -> loser.write(out));
         out.putInt(leaders.size());
         for (Leader leader : leaders) {
             putId(out, leader.cluster());
@@ -213,18 +237,37 @@ public record Head(
                     name(number), HEADER_BYTES, "checksum mismatch in the body");
         }
         try {
-            return read(body(bytes));
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return read(body(bytes), Envelope.version(header) == 1);
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | IllegalArgumentException e) {
             throw new LogKVException.Corruption(
                     name(number), HEADER_BYTES, "the body is malformed: " + e.getMessage());
         }
     }
 
-    private static Head read(ByteBuffer in) {
+    private static Head read(ByteBuffer in, boolean isVersion1) {
         int flags = in.getInt();
-        boolean isReleased = (flags & RELEASED) != 0;
+        Use use = Use.values()[isVersion1 ? flags & 1 : flags];
         long generation = in.getLong();
-        Owner owner = (flags & OWNED) == 0 ? null : new Owner(getId(in), getId(in));
+        long growing = isVersion1 ? 0 : in.getLong();
+        int stamp = isVersion1 ? 0 : in.getInt();
+        List<Member> members = new ArrayList<>();
+        for (int left = isVersion1 ? 0 : in.getInt(); left > 0; left--) {
+            members.add(
+                    new Member(
+                            in.getLong(),
+                            new Owner(getId(in), getId(in)),
+                            in.getLong(),
+                            Standing.values()[in.getInt()],
+                            in.getLong(),
+                            in.getLong()));
+        }
+        List<Owner> refused = new ArrayList<>();
+        for (int left = isVersion1 ? 0 : in.getInt(); left > 0; left--) {
+            refused.add(new Owner(getId(in), getId(in)));
+        }
+        Owner owner = isVersion1 && (flags & OWNED) != 0 ? new Owner(getId(in), getId(in)) : null;
         List<Leader> leaders = new ArrayList<>();
         for (int left = in.getInt(); left > 0; left--) {
             leaders.add(new Leader(getId(in), in.getInt(), in.getLong(), in.getInt(), in.getInt()));
@@ -235,7 +278,19 @@ public record Head(
         }
         byte[] growth = new byte[in.remaining()];
         in.get(growth);
-        return new Head(isReleased, generation, owner, leaders, backups, growth);
+        if (owner != null && !leaders.isEmpty()) {
+            var node = new Owner(leaders.getLast().cluster(), owner.storeId);
+            members.add(new Member(0, node, 0, Standing.CURRENT, -1, Roster.NO_PERIOD));
+        }
+        growing = isVersion1 && !backups.isEmpty() ? backups.lastKey() : growing;
+        return new Head(
+                use,
+                generation,
+                new Roster(members, refused, stamp),
+                leaders,
+                backups,
+                growing,
+                growth);
     }
 
     private static void putId(ByteBuffer out, UUID id) {

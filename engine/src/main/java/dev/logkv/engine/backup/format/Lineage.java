@@ -7,12 +7,13 @@ import java.util.List;
  * dev.logkv.engine.backup.repository.Ownership}.
  *
  * @param location the store's location
- * @param series the number of the first backup of its {@link Series}; 0 in format version 1
+ * @param series the id of its {@link Series}; 0 in format version 1
  * @param isAdopting whether the series also includes all backups before that one
  * @param fork the start of its {@link Timeline}
  * @param line the timeline's number in the public API, which pruning must not change; 0 in format
  *     version 1
  * @param isHostFixed whether the previous backup of the series was made on the same host
+ * @param isCurrent whether the store had all writes of the earlier backups, or had undone them
  */
 public record Lineage(
         Location location,
@@ -20,10 +21,12 @@ public record Lineage(
         boolean isAdopting,
         Fork fork,
         int line,
-        boolean isHostFixed) {
+        boolean isHostFixed,
+        boolean isCurrent) {
 
     /** The lineage of a backup in format version 1. */
-    static final Lineage UNKNOWN = new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false);
+    static final Lineage UNKNOWN =
+            new Lineage(Location.UNKNOWN, 0, false, Fork.UNKNOWN, 0, false, false);
 
     /**
      * The start of a timeline.

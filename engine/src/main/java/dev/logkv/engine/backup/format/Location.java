@@ -2,7 +2,9 @@ package dev.logkv.engine.backup.format;
 
 import dev.logkv.engine.base.fs.FileSystem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.UUID;
 
 /**
  * The host and directory of a store at the time of a backup. Nothing else distinguishes a store
@@ -26,20 +28,15 @@ public record Location(String host, String path, long inode) {
         return !path.isEmpty();
     }
 
-    /**
-     * Returns whether host and path are equal. Ignores the inode, which a restore or repair
-     * changes.
-     */
-    public boolean isSamePlace(Location other) {
-        return path.equals(other.path) && host.equals(other.host);
+    /** Returns a hash of the host and the path. On disk: never change. */
+    public long hash() {
+        return UUID.nameUUIDFromBytes(text().getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
     }
 
-    /**
-     * Returns whether at most the host differs, as for a job in a new container. This is not proof:
-     * volume roots and directories on cloned disks also have equal inode numbers.
-     */
-    public boolean mayBeSameVolume(Location other) {
-        return path.equals(other.path) && inode != 0 && inode == other.inode;
+    /** Returns whether the inodes are equal, which they also are on a cloned disk. */
+    public boolean mayBeSameDirectory(Location other) {
+        return inode != 0 && inode == other.inode;
     }
 
     /** Formats the location for messages and listings. */

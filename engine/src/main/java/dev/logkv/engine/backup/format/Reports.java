@@ -1,9 +1,9 @@
 package dev.logkv.engine.backup.format;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Roster.Member;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Converts the contents of a repository to the result types of the public API. */
 public final class Reports {
@@ -27,9 +28,13 @@ public final class Reports {
 
     public static Backup.Listing listing(RepositoryListing contents) {
         Map<Long, Integer> stores = new HashMap<>();
-        List<Series> series = Series.all(contents.backups());
-        for (int i = 0; i < series.size(); i++) {
-            for (StoredBackup backup : series.get(i).backups()) {
+        List<Long> diverged =
+                contents.roster().in(Standing.DIVERGED).stream()
+                        .map(Member::series)
+                        .sorted()
+                        .toList();
+        for (int i = 0; i < diverged.size(); i++) {
+            for (StoredBackup backup : contents.of(diverged.get(i))) {
                 stores.put(backup.number(), i + 1);
             }
         }
@@ -43,7 +48,7 @@ public final class Reports {
                             backup.sequence(),
                             Instant.ofEpochMilli(backup.lastMillis()),
                             backup.bytes(),
-                            requireNonNull(stores.get(backup.number())),
+                            stores.getOrDefault(backup.number(), 1),
                             backup.lineage().location().text(),
                             backup.isExtra()));
         }
@@ -85,6 +90,27 @@ public final class Reports {
                 Instant.ofEpochMilli(firstMillis),
                 end.sequence(),
                 Instant.ofEpochMilli(end.knownMillis()));
+    }
+
+    /** Describes a dispute between members, and how to settle it. */
+    public static String dispute(RepositoryListing contents, List<Member> parties) {
+        return "the backups have diverged, because clients have written to several copies of the store: %s. Restore one with --line (Backup.inLine). To keep one and refuse the others, run 'logkv backup DIR REPOSITORY --adopt' (Backup.adopting) on its directory, or on that of a node"
+                .formatted(
+                        parties.stream()
+                                .map(member -> text(contents, member))
+                                .collect(Collectors.joining("; ")));
+    }
+
+    /** Names a member's timeline, host and last write. */
+    public static String text(RepositoryListing contents, Member member) {
+        return contents.tip(member)
+                .map(last ->
+                        "timeline %s, from %s, last written at %s"
+                                .formatted(
+                                        contents.timeline(last).line(),
+                                        last.lineage().location().text(),
+                                        Instant.ofEpochMilli(last.lastMillis())))
+                .orElse("a store that has no backup here");
     }
 
     /** Returns the backups whose {@code .backup} file is corrupt. */

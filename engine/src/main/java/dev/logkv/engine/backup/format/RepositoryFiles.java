@@ -29,6 +29,10 @@ public final class RepositoryFiles {
     public static final String SEAL = "SEAL";
 
     private static final String UNFINISHED = ".tmp";
+
+    /** The file that asks a directory's writer for a turn. The next writer deletes it. */
+    public static final String KNOCK = Head.name(0) + UNFINISHED;
+
     private static final String BACKUP = ".backup";
     private static final Pattern STORED =
             Pattern.compile(

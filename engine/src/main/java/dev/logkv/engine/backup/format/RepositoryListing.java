@@ -1,19 +1,21 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Roster.Member;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.tree.version.Run;
-import dev.logkv.engine.tree.version.StoreIds;
 import dev.logkv.engine.tree.version.TableMeta;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A point-in-time listing of a backup repository: its backups and timelines.
+ * A point-in-time listing of a backup repository: its backups, timelines and members.
  *
  * @param backups the readable backups, oldest first
  * @param timelines the timelines of these backups
@@ -22,7 +24,9 @@ import java.util.stream.Stream;
 public record RepositoryListing(
         List<StoredBackup> backups,
         List<Timeline> timelines,
-        SortedMap<Long, LogKVException.Corruption> damaged) {
+        List<Series> series,
+        SortedMap<Long, LogKVException.Corruption> damaged,
+        Roster roster) {
 
     /** Collects backups in any order. Not thread-safe. */
     public static final class Builder {
@@ -57,13 +61,35 @@ public record RepositoryListing(
         }
 
         public RepositoryListing build() {
-            return of(List.copyOf(backups.values()), new TreeMap<>(damaged));
+            return of(List.copyOf(backups.values()), new TreeMap<>(damaged), Roster.EMPTY);
         }
     }
 
     private static RepositoryListing of(
-            List<StoredBackup> backups, SortedMap<Long, LogKVException.Corruption> damaged) {
-        return new RepositoryListing(backups, Timeline.all(backups), damaged);
+            List<StoredBackup> backups,
+            SortedMap<Long, LogKVException.Corruption> damaged,
+            Roster roster) {
+        List<Series> series = Series.all(backups);
+        return new RepositoryListing(
+                backups,
+                Timeline.all(backups),
+                series,
+                damaged,
+                roster.isKnown() ? roster : Roster.of(series));
+    }
+
+    /** Returns this listing with a head's roster, unless that is unknown. */
+    public RepositoryListing with(Roster other) {
+        return new RepositoryListing(
+                backups, timelines, series, damaged, other.isKnown() ? other : roster);
+    }
+
+    /** Returns this listing without the backups after one. */
+    public RepositoryListing upTo(StoredBackup last) {
+        return of(
+                backups.stream().filter(backup -> backup.number() <= last.number()).toList(),
+                damaged,
+                roster);
     }
 
     /** Returns this listing with a backup added or replaced. */
@@ -74,7 +100,8 @@ public record RepositoryListing(
                                 Stream.of(backup))
                         .sorted(Comparator.comparingLong(StoredBackup::number))
                         .toList(),
-                damaged);
+                damaged,
+                roster);
     }
 
     /** Returns whether there is no backup, not even a corrupt one. */
@@ -96,12 +123,51 @@ public record RepositoryListing(
                 .toList();
     }
 
-    /** Returns a hash of the newest state, which changes with each write that is backed up. */
-    public int fingerprint() {
-        return backups.isEmpty()
-                ? 0
-                : StoreIds.fingerprint(
-                        backups.getLast().version().branch(), backups.getLast().sequence());
+    /** Returns the backups of a series, oldest first. */
+    public List<StoredBackup> of(long id) {
+        return series.stream()
+                .filter(one -> one.first() == id)
+                .map(Series::backups)
+                .findAny()
+                .orElse(List.of());
+    }
+
+    /** Returns a member's newest backup. */
+    public Optional<StoredBackup> tip(Member member) {
+        return of(member.series()).reversed().stream().findFirst();
+    }
+
+    /**
+     * Returns the backups that a writer may prune: its own, and if it has all their writes, those
+     * before its newest.
+     */
+    public List<StoredBackup> keptBy(long id) {
+        List<StoredBackup> own = of(id);
+        if (roster.member(id).filter(member -> !member.isCurrent()).isPresent()) {
+            return own;
+        }
+        return own.isEmpty() ? backups : backups.subList(0, backups.indexOf(own.getLast()) + 1);
+    }
+
+    /** Returns the newest backup that has the writes of all members, if there is one. */
+    public Optional<StoredBackup> current() {
+        return roster.in(Standing.CURRENT).stream()
+                .flatMap(member -> tip(member).stream())
+                .max(Comparator.comparingLong(StoredBackup::number))
+                .or(() -> backups.reversed().stream().filter(_ -> !isDisputed()).findFirst());
+    }
+
+    public boolean isDisputed() {
+        return !roster.in(Standing.DIVERGED).isEmpty();
+    }
+
+    /** Returns the id of the next series. */
+    public long nextSeries() {
+        return 1
+                + Stream.concat(
+                                series.stream().map(Series::first),
+                                roster.members().stream().map(Member::series))
+                        .reduce(nextNumber() - 1, Math::max);
     }
 
     /** Returns the number of the next backup. */

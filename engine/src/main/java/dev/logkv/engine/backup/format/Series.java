@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup.format;
 
+import dev.logkv.engine.tree.version.StoreIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,10 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The backups of one logical store, across moves and across in-place restores and repairs. Each
- * series is pruned separately, so the backups of a copy never displace those of its original.
+ * The backups of one {@linkplain Roster.Member member} of a repository.
  *
- * @param first the number of its first backup, which may have been deleted
+ * @param first its id; a later series has a higher one
  * @param backups its backups, oldest first; at least one
  */
 public record Series(long first, List<StoredBackup> backups) {
@@ -48,20 +48,18 @@ public record Series(long first, List<StoredBackup> backups) {
         return List.copyOf(all.values());
     }
 
-    /** Returns the series of one of a repository's backups. */
-    public static Series of(StoredBackup backup, List<StoredBackup> backups) {
-        return all(backups).stream()
-                .filter(series -> series.backups.contains(backup))
-                .findFirst()
-                .orElseThrow();
-    }
-
     public StoredBackup newest() {
         return backups.getLast();
     }
 
-    /** Returns the store's location at its newest backup. */
-    public Location location() {
-        return newest().lineage().location();
+    /** Returns whether the backups alone show that another series has replaced this one. */
+    boolean precedes(Series other) {
+        StoredBackup last = newest();
+        StoredBackup start = other.backups.getFirst();
+        boolean isRestored = StoreIds.isRestoredAt(start.version().branch(), last.fingerprint());
+        return (start.number() > last.number()
+                        && (isRestored || !last.lineage().location().isKnown()))
+                || other.backups.stream()
+                        .anyMatch(any -> any.number() > last.number() && any.lineage().isCurrent());
     }
 }

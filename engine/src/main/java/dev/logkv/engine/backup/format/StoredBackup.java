@@ -142,6 +142,11 @@ public record StoredBackup(
         return parts.getLast().nextSequence() - 1;
     }
 
+    /** Returns a hash of the state at the end of this backup. */
+    int fingerprint() {
+        return StoreIds.fingerprint(version.branch(), sequence());
+    }
+
     /** Returns when the last batch was written. */
     public long lastMillis() {
         return parts.getLast().lastMillis();

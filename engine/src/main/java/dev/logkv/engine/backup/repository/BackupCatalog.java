@@ -9,6 +9,8 @@ import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Roster;
+import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.StoredBackup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records which backups a repository has. The metadata of each backup is a chunk, and the {@link
- * Head} lists these, so a missing one is noticed. The growing log of the newest backup is described
- * in the head itself, which keeps a commit small. Each change is atomic, and durable when it
- * returns.
+ * Head} lists these, so a missing one is noticed. The growing log of the writer's newest backup is
+ * described in the head itself, which keeps a commit small. Each change is atomic, and durable when
+ * it returns.
  *
  * <p>If a repository has no usable head, {@link HeadlessBackups} reconstructs the head, and the
  * next writer commits it. A commit takes disk space, so a directory in the older layout with
@@ -42,7 +45,7 @@ public final class BackupCatalog {
     private final HeadChain chain;
 
     /** The decoded chunks by name, so that each is downloaded once. */
-    private final Map<String, StoredBackup> decoded = new HashMap<>();
+    Map<String, StoredBackup> decoded = new HashMap<>();
 
     /**
      * The backups that were found by listing the objects; null if the last {@link #load} found a
@@ -200,7 +203,7 @@ public final class BackupCatalog {
         if (loss != null) {
             listing.addDamaged(listing.build().nextNumber(), loss);
         }
-        return listing.build();
+        return listing.build().with(head().roster());
     }
 
     /** Notes which of some backups an earlier prune has discarded, and returns whether any was. */
@@ -236,12 +239,19 @@ public final class BackupCatalog {
     }
 
     /**
-     * Returns the newest backup with the longer log that the head records for it. Returns null if
+     * Returns the growing backup with the longer log that the head records for it. Returns null if
      * the head records no such log, or the backup's metadata is unreadable.
      */
     private @Nullable StoredBackup grown(Head head) {
         StoredBackup base =
-                head.growth().length == 0 ? null : decoded.get(name(head.backups().lastEntry()));
+                head.growth().length == 0
+                        ? null
+                        : decoded.get(
+                                name(
+                                        Map.entry(
+                                                head.growing(),
+                                                Objects.requireNonNull(
+                                                        head.backups().get(head.growing())))));
         return base == null ? null : BackupFormat.withGrowth(base, head.growth());
     }
 
@@ -253,23 +263,23 @@ public final class BackupCatalog {
                         "cannot take over the repository, because another writer keeps changing its head (its list of backups)");
             }
             Head found = attempt == 0 ? loaded() : load();
-            Head next = claim.apply(found).claimed();
-            if (!store.isLocal()
-                    && !found.isReleased()
-                    && !Objects.equals(next.owner(), found.owner())) {
-                // The old owner may still be deleting chunks of this generation to make room.
-                next = next.inGeneration(found.generation() + (found.owner() == null ? 0 : 1));
+            Head next = claim.apply(found);
+            Optional<Head.Owner> holder = found.roster().holder().map(Member::id);
+            boolean isSame = holder.equals(next.roster().holder().map(Member::id));
+            if (!store.isLocal() && !found.isReleased() && !isSame && !found.backups().isEmpty()) {
+                // The old writer may still be deleting chunks of this generation to make room.
+                next = next.inGeneration(found.generation() + 1);
             }
             HeadlessBackups former = headless;
             if (former != null) {
                 former.prepareHead();
                 isWriter = chain.claim(next, former.loss() != null);
             } else {
-                // In a directory, skip the commit if the owner and leaders are unchanged. The lock
+                // In a directory, skip the commit if the roster and leaders are unchanged. The lock
                 // already excludes other writers, and the disk may be too full for a commit.
                 isWriter =
                         (store.isLocal()
-                                        && Objects.equals(next.owner(), found.owner())
+                                        && next.roster().equals(found.roster())
                                         && next.leaders().equals(found.leaders()))
                                 || chain.claim(next, false);
             }
@@ -281,27 +291,31 @@ public final class BackupCatalog {
     }
 
     /**
-     * Adds a backup. If a backup with the same number exists, replaces its log, time and feeds
-     * instead.
+     * Adds or replaces a backup.
+     *
+     * @param isTip whether it is the writer's newest, whose later changes go into the head
      */
-    void put(StoredBackup backup) throws IOException {
+    void put(StoredBackup backup, Roster roster, boolean isTip) throws IOException {
         if (hasFiles()) {
             store.storage().put(backup.name(), BackupFormat.toBytes(backup));
             return;
         }
-        Head head = head();
-        long newest = head.backups().isEmpty() ? 0 : head.backups().lastKey();
-        if (backup.number() == newest) {
-            commit(head.with(head.backups(), BackupFormat.growthBytes(backup)));
+        Head head = head().with(roster);
+        if (backup.number() == head.growing()) {
+            commit(head.with(head.backups(), head.growing(), BackupFormat.growthBytes(backup)));
             return;
         }
         SortedMap<Long, Chunk> backups = new TreeMap<>(head.backups());
         StoredBackup grown = grown(head);
         if (grown != null) {
-            backups.put(newest, upload(grown));
+            backups.put(grown.number(), upload(grown));
         }
         backups.put(backup.number(), upload(backup));
-        commit(head.with(backups, new byte[0]));
+        commit(head.with(backups, isTip ? backup.number() : head.growing(), new byte[0]));
+    }
+
+    void put(Roster roster) throws IOException {
+        commit(head().with(roster));
     }
 
     /**
@@ -321,7 +335,7 @@ public final class BackupCatalog {
             }
         }
         if (!backups.equals(head.backups())) {
-            commit(head.with(backups, head.growth()));
+            commit(head.with(backups, head.growing(), head.growth()));
         }
     }
 
@@ -338,10 +352,7 @@ public final class BackupCatalog {
             store.storage().delete(numbers.stream().map(RepositoryFiles::backupName).toList());
             return;
         }
-        Head head = head();
-        assert !numbers.contains(head.backups().lastKey())
-                : "the growth belongs to the newest backup";
-        commit(head.without(numbers));
+        commit(head().without(numbers));
     }
 
     /**
@@ -438,7 +449,7 @@ public final class BackupCatalog {
     void release() throws IOException {
         if (isWriter && chain.isSettled() && !store.isLocal()) {
             try {
-                commit(head().released());
+                commit(head().with(Head.Use.RELEASED));
             } catch (BackupStorage.Full noRoom) {
                 // The next writer has no room either, and then finds the head silent.
             }

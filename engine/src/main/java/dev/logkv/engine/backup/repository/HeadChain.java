@@ -73,7 +73,7 @@ public final class HeadChain {
 
     private final ObjectStore objects;
     private final BackupStorage storage;
-    private UUID writer = Entropy.uuid();
+    private final UUID writer = Entropy.uuid();
     private Link current = Link.NONE;
     private @Nullable Link pending;
     private boolean isFenced;
@@ -115,16 +115,6 @@ public final class HeadChain {
         return author;
     }
 
-    /** Makes the upper half of this writer's id a hash of its store's location. */
-    void sign(long signature) {
-        writer = new UUID(signature, writer.getLeastSignificantBits());
-    }
-
-    /** Returns whether the {@link #author} has {@linkplain #sign signed} like this writer. */
-    boolean hasOwnSignature() {
-        return author != null && author.getMostSignificantBits() == writer.getMostSignificantBits();
-    }
-
     /** Returns how often this writer has found its head missing. */
     public int losses() {
         return losses;
@@ -135,15 +125,27 @@ public final class HeadChain {
         return objects.scheduler().millis() + delayMillis - committedMillis > HEARTBEAT_MILLIS;
     }
 
-    /** Returns the {@linkplain BackupStorage#age age} of the head in milliseconds. */
+    /**
+     * Returns the {@linkplain BackupStorage#age age} of the head in milliseconds. It subtracts that
+     * of a new object, because a provider may list its local time.
+     */
     long ageMillis() throws IOException {
-        return storage.age(current.name()).toMillis();
+        long millis = storage.age(current.name()).toMillis();
+        try {
+            return millis == 0 ? 0 : Math.max(0, millis - probe());
+        } catch (BackupStorage.Full noRoom) {
+            return 0;
+        }
     }
 
-    /** Throws unless the storage accepts an object of the head's size. It fences no writer off. */
-    void probe() throws IOException {
+    /**
+     * Writes and deletes an object of the head's size, and returns its age. It fences nobody off.
+     */
+    long probe() throws IOException {
         storage.put(PROBE, current.stored);
+        long millis = storage.age(PROBE).toMillis();
         var ignored = objects.tryDelete(List.of(PROBE));
+        return millis;
     }
 
     /** Returns whether the last commit is known to have succeeded. */

@@ -63,7 +63,7 @@ record HeadlessBackups(
         return new HeadlessBackups(
                 store,
                 Head.EMPTY
-                        .with(newestChunks(store, names), new byte[0])
+                        .with(newestChunks(store, names), 0, new byte[0])
                         .inGeneration(store.isLocal() ? 0 : generation + GENERATION_GAP),
                 false,
                 corruption != null
@@ -87,7 +87,7 @@ record HeadlessBackups(
                     RepositoryFiles.backupNumber(file).orElseThrow(),
                     new Chunk(0, Math.max(1, bytes.length), store.digest(bytes), 0));
         }
-        return new HeadlessBackups(store, Head.EMPTY.with(backups, new byte[0]), true, null);
+        return new HeadlessBackups(store, Head.EMPTY.with(backups, 0, new byte[0]), true, null);
     }
 
     /**

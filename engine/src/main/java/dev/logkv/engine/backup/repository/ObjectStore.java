@@ -5,6 +5,7 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.PackedChunks;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.base.fs.Directory;
@@ -31,8 +32,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a repository's chunks: names, encrypts and verifies them, and tracks which
- * exist. Thread-safe; engine threads only.
+ * Reads and writes a repository's chunks: names, compresses, encrypts and verifies them, and tracks
+ * which exist. Thread-safe; engine threads only.
  */
 public final class ObjectStore {
     /**
@@ -146,18 +147,21 @@ public final class ObjectStore {
         return isListed(name) || (from != null && from.chunks().contains(name));
     }
 
-    /** Lists the chunks of one file and generation, and returns their stored sizes by offset. */
+    /**
+     * Lists the chunks of one file and generation, and returns their approximate sizes by offset.
+     */
     NavigableMap<Long, Long> chunksOf(String file, long generation) throws Failure {
         NavigableMap<Long, Long> chunks = new TreeMap<>();
         try {
             for (var object : storage.list(Chunk.prefixOf(file)).entrySet()) {
                 String name = object.getKey();
-                Chunk chunk = Chunk.isName(name) ? Chunk.named(name, 0) : null;
+                int bytes = Math.clamp(object.getValue(), 0, Integer.MAX_VALUE);
+                Chunk chunk = Chunk.isName(name) ? Chunk.named(name, bytes) : null;
                 if (chunk != null
                         && chunk.generation() == generation
                         && chunk.name(file).equals(name)) {
                     record(name, object.getValue());
-                    chunks.merge(chunk.offset(), object.getValue(), Math::max);
+                    chunks.merge(chunk.offset(), (long) chunk.bytes(), Math::max);
                 }
             }
         } catch (IOException e) {
@@ -241,7 +245,8 @@ public final class ObjectStore {
         return file.chunks().isEmpty()
                 ? isListed(file.name())
                 : file.chunks().stream()
-                        .allMatch(chunk -> sizes.get(chunk.name(file.name())) >= chunk.bytes());
+                        .allMatch(chunk ->
+                                sizes.get(chunk.name(file.name())) >= chunk.storedBytesMin());
     }
 
     /** Returns whether an object is known to exist, and is not archived. */
@@ -323,8 +328,8 @@ public final class ObjectStore {
                 isSharing = true;
                 return 0;
             }
-            byte[] stored = seal(name, content);
-            uplink.put(name, stored);
+            byte[] stored = seal(name, PackedChunks.pack(name, content));
+            uplink.put(name, stored, content.length);
             record(name, stored.length);
             return content.length;
         } catch (IOException e) {
@@ -344,13 +349,12 @@ public final class ObjectStore {
      * checksums.
      */
     private boolean has(String name, byte[] content) {
-        if (sizes.get(name) < content.length) {
+        if (sizes.get(name) < Chunk.named(name, content.length).storedBytesMin()) {
             return false;
         }
         try {
-            return !isLocal()
-                    || Arrays.equals(content, unseal(name, range(name, 0, Integer.MAX_VALUE)));
-        } catch (IOException | KeyException | LogKVException.Corruption unreadable) {
+            return !isLocal() || Arrays.equals(content, readWithoutDigest(name));
+        } catch (IOException | LogKVException.Corruption unreadable) {
             return false;
         }
     }
@@ -376,7 +380,7 @@ public final class ObjectStore {
      */
     public byte[] readWithoutDigest(String name) throws Failure {
         try {
-            return unseal(name, range(name, 0, Integer.MAX_VALUE));
+            return PackedChunks.unpack(name, unseal(name, range(name, 0, Integer.MAX_VALUE)));
         } catch (KeyException e) {
             throw new LogKVException.Corruption(name, 0, MISSING_KEY + e.getMessage());
         }

@@ -4,7 +4,10 @@ import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Roster;
+import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.base.fs.Directory;
@@ -35,6 +38,8 @@ public final class Repository implements AutoCloseable {
     private @Nullable RepositoryListing contents;
     private @Nullable KnownFiles known;
     private List<StoredFile> inherited = List.of();
+    private @Nullable Takeover writer;
+    private boolean isLocked;
 
     /** The results of {@link #leftovers} by file name; null if no upload has been interrupted. */
     private @Nullable Map<String, NavigableMap<Long, Long>> leftovers;
@@ -57,6 +62,42 @@ public final class Repository implements AutoCloseable {
     /** Returns the catalog, whose backups only this class may change. */
     public BackupCatalog catalog() {
         return catalog;
+    }
+
+    /** Makes this the repository of a store's backups, with the metadata that is already known. */
+    void attach(Takeover takeover, Map<String, StoredBackup> decoded) {
+        writer = takeover;
+        catalog.decoded = decoded;
+    }
+
+    public Takeover writer() {
+        return Objects.requireNonNull(writer);
+    }
+
+    /** Returns the series of the store that is backed up, or else that of the last claim. */
+    public long series() throws IOException {
+        return writer != null
+                ? writer.series()
+                : contents().roster().holder().map(Member::series).orElse(0L);
+    }
+
+    /** Returns the backups that the writer may prune; the last is its newest, if it has one. */
+    public List<StoredBackup> kept() throws IOException {
+        return contents().keptBy(series());
+    }
+
+    /** Notes that another process has locked the directory. */
+    void noteLock() {
+        isLocked = true;
+    }
+
+    /** Returns whether another writer has neither released the repository nor lost its lock. */
+    boolean isHeld() throws IOException {
+        return objects.isLocal() ? isLocked : !head().isReleased();
+    }
+
+    boolean isKnockedAt() throws IOException {
+        return objects.isLocal() && objects.storage().get(RepositoryFiles.KNOCK, 0, 1) != null;
     }
 
     /** Returns the backups as they were last read or written. */
@@ -126,6 +167,9 @@ public final class Repository implements AutoCloseable {
     /** Becomes the writer, and lists the objects unless that {@linkplain #isSlowToList is slow}. */
     public void claim(Head.Claim claim) throws IOException {
         catalog.claim(claim);
+        if (writer != null) {
+            writer.claimed(head());
+        }
         expectLeftovers();
         contents = null;
         known = null;
@@ -148,7 +192,7 @@ public final class Repository implements AutoCloseable {
             if (catalog.hasFiles()) {
                 objects.refresh(ProgressCounter.none());
             } else {
-                claim(found -> found);
+                claim(found -> found.with(Head.Use.BRIEF));
             }
             return true;
         } catch (BackupStorage.Full noRoom) {
@@ -188,12 +232,24 @@ public final class Repository implements AutoCloseable {
     public void commit(StoredBackup backup) throws ObjectStore.Failure {
         try {
             RepositoryListing next = contents().with(backup);
+            boolean isTip =
+                    backup.lineage().series() == series()
+                            && next.of(series()).getLast().equals(backup);
+            Roster roster =
+                    isTip && writer != null
+                            ? writer.counted(contents().roster(), backup)
+                            : catalog.chain().head().roster();
             contents = null; // unknown if the commit fails
-            catalog.put(backup);
-            contents = next;
+            catalog.put(backup, roster, isTip);
+            contents = next.with(roster);
         } catch (IOException e) {
             throw new ObjectStore.Failure(e);
         }
+    }
+
+    void commit(Roster roster) throws IOException {
+        contents = null;
+        catalog.put(roster);
     }
 
     /**

@@ -4,20 +4,21 @@ import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.backup.format.Roster;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.base.task.Scheduler;
 import dev.logkv.engine.log.retention.LostFeeds;
-import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.store.admin.CallerProgress;
 import dev.logkv.engine.store.admin.StoreAdmin;
 import dev.logkv.engine.tree.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Engine threads only, which {@link #call} provides.
  *
  * @param cipher null if the repository is not encrypted
- * @param isAdopting whether a store that is backed up replaces all stores backed up there before
+ * @param isAdopting whether a store that is backed up replaces all members of the repository
  * @param role null unless the store is a replica
  */
 public record RepositoryPaths(
@@ -53,7 +54,7 @@ public record RepositoryPaths(
     }
 
     public RepositoryPaths inRole(ShardRole other) {
-        return new RepositoryPaths(fileSystem, scheduler, site, cipher, true, other);
+        return new RepositoryPaths(fileSystem, scheduler, site, cipher, isAdopting, other);
     }
 
     /** Returns these paths with a decorator around their object store, if they have one. */
@@ -108,16 +109,60 @@ public record RepositoryPaths(
         }
     }
 
-    /** See {@link dev.logkv.engine.tool.ServerBackups#leader}. */
-    public Optional<Leader> lastLeader() throws IOException {
+    /** Reads the head, which is empty if there is no repository. */
+    public Head head() throws IOException {
         try (Repository repository = openForHead()) {
-            return repository == null ? Optional.empty() : repository.intactHead().leader();
+            return repository == null ? Head.EMPTY : repository.intactHead();
         }
     }
 
-    /** Returns whether a cluster has continuous backups below this repository. */
-    public boolean hasCluster() throws IOException {
-        return shard(0).lastLeader().isPresent();
+    /** Returns the sorted numbers of the shards below this repository. */
+    public List<Integer> shards() throws IOException {
+        return site.shardNames(fileSystem).stream()
+                .filter(name -> name.matches("0|[1-9][0-9]{0,4}"))
+                .map(Integer::valueOf)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the rosters of the shards after the first, as far as they can be read. */
+    List<Roster> laterRosters() throws IOException {
+        List<Roster> rosters = new ArrayList<>();
+        for (int number : shards()) {
+            try {
+                rosters.add(number == 0 ? Roster.EMPTY : shard(number).head().roster());
+            } catch (IllegalArgumentException | LogKVException.Corruption _) {
+                // Its key or its head is gone, which a restore that needs the shard reports.
+            }
+        }
+        return rosters;
+    }
+
+    /**
+     * Changes the roster. The running writer is fenced off, and returns by itself.
+     *
+     * @throws Waiting if another process has the directory's lock, and has been asked for a turn
+     */
+    public void amend(UnaryOperator<Roster> change) throws IOException {
+        try (Repository repository = openLocked()) {
+            repository
+                    .catalog()
+                    .claim(found -> found.with(change.apply(found.roster())).with(Head.Use.BRIEF));
+        } catch (LogKVException.Locked running) {
+            knock();
+            throw Waiting.forTurn();
+        }
+    }
+
+    /** Asks the writer that has locked the directory to release it. */
+    void knock() throws IOException {
+        if (site instanceof RepositorySite.Local(Path path)) {
+            try (Directory directory = fileSystem.openDirectory(path)) {
+                if (!directory.list().contains(RepositoryFiles.KNOCK)) {
+                    directory.create(RepositoryFiles.KNOCK).close();
+                }
+            }
+        }
     }
 
     /** Opens the repository without reading its backups. Returns null for a missing directory. */
@@ -125,13 +170,6 @@ public record RepositoryPaths(
         return site instanceof RepositorySite.Remote(BackupStorage storage)
                 ? on(storage)
                 : openIfPresent(false);
-    }
-
-    /** Parses a path that a backup has recorded. */
-    Path parse(String path) {
-        return site instanceof RepositorySite.Local(Path own)
-                ? own.getFileSystem().getPath(path)
-                : Path.of(path);
     }
 
     /** Checks that a store exists, and that neither it nor the repository contains the other. */

@@ -3,226 +3,394 @@ package dev.logkv.engine.backup.repository;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Location;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
-import dev.logkv.engine.backup.format.Series;
+import dev.logkv.engine.backup.format.Roster;
+import dev.logkv.engine.backup.format.Roster.Member;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.backup.format.StoredBackup;
-import dev.logkv.engine.serving.Leader;
+import dev.logkv.engine.base.fs.Directory;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.engine.store.checkpoint.StoredState;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Collects the facts for {@link Ownership}. Engine threads only. */
+/**
+ * One store's access to a repository as its writer: it collects the facts for {@link Ownership},
+ * decides when to claim the repository, and accounts for the store's writes in the {@link Roster}.
+ * Engine threads only; not thread-safe.
+ *
+ * <p>A newcomer waits for its {@link Predecessor}. A member displaces another only when it has
+ * writes to save. In a dispute, the members take turns.
+ */
 public final class Takeover {
+    /** The kind of backup. */
+    public enum Mode {
+        ONCE,
+        /** {@link dev.logkv.Backup#follow}. */
+        FOLLOW,
+        CONTINUOUS
+    }
+
+    private final RepositoryPaths places;
+    private final InstantSource clock;
+    private final Path store;
+    private final Mode mode;
+    private final long keptMillis;
+    private final Upkeep upkeep;
+
+    /** The metadata that earlier attempts have downloaded. */
+    private final Map<String, StoredBackup> decoded = new HashMap<>();
+
+    private Predecessor predecessor;
+    private boolean hasClaimed;
+
+    /** The member that the store was last found to be. */
+    private @Nullable Member own;
+
+    private @Nullable String dispute;
 
     /**
-     * How long after its last backup a writer at this store's own location may be alive, by this
-     * machine's clock.
-     */
-    private static final long HELD_MILLIS = 300_000;
-
-    private Takeover() {}
-
-    /**
-     * Checks that a store may write to a repository, and returns the claim with which it takes
-     * over. This early check refuses a wrong store before it can fence off the rightful writer or
-     * start to retain its log.
+     * Prepares the access.
      *
-     * @param predecessor the same object in each attempt of a writer; the claim consults it
+     * @param keptMillis see {@link Member#keptMillis}
+     */
+    public Takeover(
+            RepositoryPaths places,
+            InstantSource clock,
+            Path store,
+            Mode mode,
+            long keptMillis,
+            Upkeep upkeep) {
+        this.places = places;
+        this.clock = clock;
+        this.store = store;
+        this.mode = mode;
+        this.keptMillis = keptMillis;
+        this.upkeep = upkeep;
+        predecessor = new Predecessor(places.scheduler());
+    }
+
+    /** Returns the series of the store's backups. */
+    long series() {
+        return Objects.requireNonNull(own).series();
+    }
+
+    /** Returns the sequence number up to which the repository has the store's writes. */
+    public long sequence() {
+        return Objects.requireNonNull(own).sequence();
+    }
+
+    /** Returns what the last attempt has found of writes that this store lacks, or null. */
+    public @Nullable String dispute() {
+        return dispute;
+    }
+
+    public void noteFailure() {
+        predecessor.noteFailure();
+    }
+
+    /**
+     * Opens the repository like {@link RepositoryPaths#openLocked}, or asks its holder for a turn.
+     */
+    public Repository open(Consumer<Directory> owner) throws IOException {
+        try {
+            return attach(places.openLocked(owner));
+        } catch (LogKVException.Locked running) {
+            try (Repository repository = places.openForHead()) {
+                if (repository != null) {
+                    attach(repository).noteLock();
+                    knock(repository);
+                }
+            }
+            throw running;
+        }
+    }
+
+    /** Asks the holder of a directory's lock for a turn, if this store is entitled to one. */
+    private void knock(Repository repository) throws IOException {
+        RepositoryListing contents = repository.contents();
+        if (mode == Mode.CONTINUOUS || contents.roster().members().size() > 1) {
+            var _ = prepare(repository).apply(repository.head());
+            boolean isRival =
+                    contents.roster()
+                            .holder()
+                            .filter(holder -> holder.series() != series())
+                            .isPresent();
+            if ((isRival || contents.isDisputed()) && predecessor.mayRun(repository)) {
+                places.knock();
+                throw Waiting.forTurn();
+            }
+        }
+    }
+
+    private Repository attach(Repository repository) {
+        repository.attach(this, decoded);
+        return repository;
+    }
+
+    /**
+     * Returns the claim with which the store takes a repository over. Both this method and the
+     * claim can throw.
+     *
+     * @throws Waiting if another writer goes first
      * @throws IllegalArgumentException if the store is refused
      */
-    public static Head.Claim prepare(
-            RepositoryPaths places,
-            Path store,
+    public Head.Claim prepare(Repository repository) throws IOException {
+        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
+            Ownership facts = facts(state, repository.contents());
+            Head seen = repository.head();
+            ShardRole shard = places.role();
+            ShardClaim ofShard = shard == null ? null : new ShardClaim(shard, seen);
+            boolean adopts = !hasClaimed && (shard == null ? places : shard.root()).isAdopting();
+            if (shard == null || ofShard == null) {
+                facts.checkRelated();
+            } else if (ofShard.isFounding()) {
+                try (Repository root = Founder.open(shard.root())) {
+                    if (root != null && !adopts && !root.contents().backups().isEmpty()) {
+                        Ownership founder = facts(state, root.contents());
+                        if (!founder.isCurrent(0)) {
+                            throw founder.refusal();
+                        }
+                        outwait(root, founder);
+                        ofShard.setFounder(root.contents().roster());
+                    }
+                }
+            }
+            return found -> claim(repository, facts.with(found.roster()), ofShard, adopts, found);
+        }
+    }
+
+    private Head claim(
             Repository repository,
-            Ownership.Mode mode,
-            Predecessor predecessor,
-            long nowMillis)
+            Ownership facts,
+            @Nullable ShardClaim shard,
+            boolean adopts,
+            Head found)
             throws IOException {
-        RepositoryListing contents = repository.contents();
-        Head seen = repository.head();
-        ShardRole shard = places.role();
-        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            Ownership facts = facts(places, store, state, contents);
-            Ownership.Role role =
-                    shard == null
-                            ? new Ownership.Standalone(mode, places.hasCluster())
-                            : replica(shard, mode, seen, store, state);
-            Optional<Leader> leader = facts.claim(role, seen).leader();
-            if (shard != null
-                    && role instanceof Ownership.Replica replica
-                    && leader.orElseThrow().shard() == 0
-                    && seen.leaders().isEmpty()) {
-                fenceOffFounder(shard.root(), replica, predecessor);
+        Roster roster = facts.contents().roster();
+        Member known = (shard == null ? facts.known() : shard.known(found, facts)).orElse(null);
+        Member member;
+        if (known != null) {
+            member = known.keeping(keptMillis);
+        } else if (shard != null) {
+            member = shard.newcomer(facts, adopts).keeping(keptMillis);
+        } else {
+            member = (adopts ? facts.next(facts.id()) : newcomer(facts)).keeping(keptMillis);
+        }
+        own = member;
+        boolean isRival =
+                roster.holder().filter(holder -> holder.series() != member.series()).isPresent();
+        // Another replica's log tells nothing of what the uploading one has left to save.
+        boolean hasWrites =
+                facts.clientSequence() > member.sequence()
+                        && (shard == null
+                                || member.sequence() >= 0
+                                || upkeep.hasMetClients(facts.sequence()));
+
+        Roster next = facts.claimedBy(member);
+        if (adopts || (shard != null && shard.isSettled() && next.members().size() > 1)) {
+            next = next.settledFor(member);
+        } else if ((hasWrites && (!member.isCurrent() || (known != null && isRival)))
+                || (known == null && !member.isCurrent())) {
+            next = next.writtenBy(member);
+        }
+        Member claimant = next.holder().orElseThrow();
+        dispute = claimant.isCurrent() ? null : describe(facts.contents().with(next));
+        if (shard == null && found.leader().isPresent()) {
+            throw Founder.refusal(places);
+        } else if (shard == null
+                && Founder.isDisputed(places, roster, known != null, adopts, hasWrites)) {
+            dispute = Founder.DISPUTE;
+        }
+
+        if (known == null
+                && !adopts
+                && (shard == null || (shard.decides() && !shard.isFounding()))) {
+            if (mode == Mode.CONTINUOUS || roster.holder().filter(facts::isAliasOf).isEmpty()) {
+                outwait(repository, facts);
             }
-            HeadChain chain = repository.catalog().chain();
-            chain.sign(signature(places, facts.store()));
-            return found -> {
-                Head next = facts.claim(role, found);
-                boolean isHeld =
-                        !repository.objects().isLocal()
-                                && chain.number() > 0
-                                && !found.isReleased()
-                                && facts.hasBackupAfter(nowMillis - HELD_MILLIS);
-                if (facts.displaces(role, found, chain.hasOwnSignature(), isHeld)) {
-                    predecessor.check(repository, facts);
-                }
-                return next;
-            };
+        } else if (known != null && !adopts) {
+            awaitTurn(repository, found, member, isRival, hasWrites || mode == Mode.ONCE);
+        }
+        boolean isBrief =
+                mode == Mode.ONCE
+                        || (mode == Mode.FOLLOW
+                                && !hasClaimed
+                                && repository.isHeld()
+                                && roster.holder().filter(facts::isAliasOf).isPresent());
+        Head claimed = found.with(next).with(isBrief ? Head.Use.BRIEF : Head.Use.RUNNING);
+        return shard == null ? claimed : shard.complete(claimed);
+    }
+
+    private Member newcomer(Ownership facts) {
+        return facts.newcomer(
+                mode != Mode.CONTINUOUS,
+                backup -> {
+                    Location place = backup.lineage().location();
+                    try {
+                        Path path = store.getFileSystem().getPath(place.path());
+                        // A move may have left a link to the same store.
+                        return place.isKnown()
+                                && place.host().equals(facts.location().host())
+                                && places.hasStore(path)
+                                && !places.fileSystem()
+                                        .realPath(path)
+                                        .toString()
+                                        .equals(facts.location().path());
+                    } catch (IOException | LogKVException | IllegalArgumentException _) {
+                        return false;
+                    }
+                });
+    }
+
+    private void outwait(Repository repository, Ownership facts) throws IOException {
+        if (predecessor.mayRun(repository)) {
+            if (predecessor.hasStayed() && repository.isHeld()) {
+                throw facts.refusal();
+            }
+            throw new Waiting(
+                    Waiting.For.SILENCE,
+                    "another copy of the store, or another cluster, is the repository's writer, and may still be running. This backup begins by itself once that writer has been silent for %s seconds"
+                            .formatted(Predecessor.SILENCE_MILLIS / 1_000));
         }
     }
 
-    /** Returns a hash that a store shares with none of its copies, even with a cloned disk. */
-    private static long signature(RepositoryPaths places, Ownership.Store store)
+    private void awaitTurn(
+            Repository repository, Head found, Member member, boolean isRival, boolean hasWrites)
             throws IOException {
-        Location place = store.location();
-        String instance =
-                store.id().branch()
-                        + place.text()
-                        + places.fileSystem().mount(places.parse(place.path()));
-        return UUID.nameUUIDFromBytes(instance.getBytes(StandardCharsets.UTF_8))
-                .getMostSignificantBits();
-    }
-
-    /** Accepts the current state of a store; see {@link Ownership#accept}. */
-    public static Ownership.Accepted accept(
-            RepositoryPaths places,
-            Path store,
-            RepositoryListing contents,
-            long nowMillis,
-            OptionalLong caughtUpMillis)
-            throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            return facts(places, store, state, contents).accept(caughtUpMillis);
+        boolean isTurn =
+                (isRival && member.standing() == Standing.DIVERGED)
+                        || (hasClaimed && found.use() == Head.Use.BRIEF);
+        boolean isBusy =
+                repository.isHeld()
+                        && (isTurn || (!hasWrites && (isRival || hasClaimed)))
+                        && predecessor.mayRun(repository);
+        if (!hasWrites && (isBusy || !member.isCurrent()) && member.sequence() >= 0) {
+            throw new Waiting(
+                    Waiting.For.WRITES,
+                    Objects.requireNonNullElse(
+                            dispute,
+                            "another writer is using the repository, which has all writes of this store"));
+        } else if (isBusy || (!hasWrites && !member.isCurrent())) {
+            throw dispute == null ? Waiting.forTurn() : new Waiting(Waiting.For.SILENCE, dispute);
         }
     }
 
-    public static Ownership facts(
-            RepositoryPaths places, Path store, StoredState state, RepositoryListing contents)
+    private static String describe(RepositoryListing contents) {
+        return contents.isDisputed()
+                ? Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))
+                : "this store has been replaced, and lacks later writes: %s. Stop it, or if it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java)"
+                        .formatted(
+                                contents.roster().in(Standing.CURRENT).reversed().stream()
+                                        .map(member -> Reports.text(contents, member))
+                                        .findFirst()
+                                        .orElse(""));
+    }
+
+    /** Notes that the claim has succeeded. */
+    void claimed(Head head) {
+        hasClaimed = true;
+        predecessor = new Predecessor(places.scheduler());
+        ShardRole shard = places.role();
+        if (shard != null
+                && head.founder()
+                        .filter(founder -> founder.standing() != Standing.DIVERGED)
+                        .isPresent()) {
+            Founder.alert(shard.root());
+        }
+    }
+
+    /** Returns whether the store should release the repository, for another writer's turn. */
+    public boolean mustYield(Repository repository) throws IOException {
+        return dispute != null || repository.isKnockedAt();
+    }
+
+    /** Returns whether a store that was fenced off is still a member, and another has claimed. */
+    public boolean hasRival() throws IOException {
+        try (Repository repository = places.openForHead()) {
+            Roster roster = repository == null ? Roster.EMPTY : repository.head().roster();
+            return roster.member(series()).isPresent()
+                    && roster.holder().orElseThrow().series() != series();
+        }
+    }
+
+    /** Returns the roster with which a backup is committed. */
+    Roster counted(Roster roster, StoredBackup tip) {
+        Member member = roster.member(series()).orElseThrow();
+        Member longer = member.upTo(tip.sequence());
+        own = longer;
+        return upkeep.lastOfClients(tip.sequence()) > member.sequence()
+                ? roster.writtenBy(longer)
+                : roster.claimedBy(longer);
+    }
+
+    /**
+     * Accepts the current state of the store; see {@link #accept(Repository, StoredState,
+     * OptionalLong)}.
+     */
+    public Ownership.Accepted accept(Repository repository, OptionalLong caughtUpMillis)
             throws IOException {
-        Location location = Location.of(places.fileSystem(), store);
+        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
+            return accept(repository, state, caughtUpMillis);
+        }
+    }
+
+    /**
+     * Chooses the timeline of the next backup. If other files have replaced the store since the
+     * claim, it first judges them like a new claim.
+     *
+     * @param caughtUpMillis see {@link Ownership#accept}
+     */
+    public Ownership.Accepted accept(
+            Repository repository, StoredState state, OptionalLong caughtUpMillis)
+            throws IOException {
+        Ownership facts = facts(state, repository.contents());
+        Member member = facts.contents().roster().member(series()).orElseThrow();
+        boolean isReplica = places.role() != null;
+        boolean isSame =
+                member.id().equals(facts.id())
+                        && (member.sequence() < 0
+                                || facts.contents().tip(member).isEmpty()
+                                || facts.continuityOf(member) != Continuity.BROKEN);
+        if (!isReplica && !isSame) {
+            facts.checkRelated();
+            member = facts.known().orElseGet(() -> newcomer(facts)).keeping(keptMillis);
+            own = member;
+            repository.commit(facts.claimedBy(member));
+        }
+        return facts.accept(member, isReplica, caughtUpMillis);
+    }
+
+    private Ownership facts(StoredState state, RepositoryListing contents) throws IOException {
         Map<Long, Continuity> continuity = new HashMap<>();
-        // If the store's series is already known, no other store needs to be opened.
-        boolean hasSeries = places.isAdopting();
-        for (Series series : Series.all(contents.backups())) {
-            hasSeries |=
-                    series.location().isSamePlace(location)
-                            && !series.newest().isUnchangedCheckpoint();
-            for (StoredBackup backup : series.backups().reversed()) {
-                if (backup.isOf(state)) {
-                    continuity.put(backup.number(), Continuity.of(backup, state));
-                    break;
-                }
+        for (Member member : contents.roster().members()) {
+            StoredBackup tip = contents.tip(member).orElse(null);
+            if (tip != null) {
+                continuity.put(member.series(), Continuity.of(tip, state));
             }
         }
         ShardRole shard = places.role();
+        long sequence = state.nextSequence() - 1;
         return new Ownership(
                 (shard == null ? places : shard.root()).site().text(),
                 contents,
-                describe(state, location),
-                shard != null,
-                places.isAdopting(),
-                continuity,
-                hasSeries ? Map.of() : others(places, contents, location));
-    }
-
-    /**
-     * Returns the readable stores at the locations that the backup series record, except for the
-     * store at {@code own}.
-     */
-    public static Map<Location, Ownership.Store> others(
-            RepositoryPaths places, RepositoryListing contents, Location own) {
-        Map<Location, Ownership.Store> others = new HashMap<>();
-        for (Series series : Series.all(contents.backups())) {
-            Location other = series.location();
-            try {
-                Path path = places.parse(other.path());
-                // A move may have left a link to the same store.
-                if (other.isKnown()
-                        && !other.equals(own)
-                        && !places.fileSystem().realPath(path).toString().equals(own.path())) {
-                    places.checkSource(path);
-                    try (StoredState found = StoredState.open(places.fileSystem(), path, 0)) {
-                        others.put(other, describe(found, other));
-                    }
-                }
-            } catch (IOException | LogKVException | IllegalArgumentException missing) {
-                // The store is gone, or on another machine.
-            }
-        }
-        return others;
-    }
-
-    private static Ownership.Store describe(StoredState state, Location location) {
-        return new Ownership.Store(
                 new Head.Owner(state.storeId(), state.branch()),
-                location,
-                state.nextSequence(),
-                state.lastMillis());
+                Location.of(places.fileSystem(), store),
+                sequence,
+                upkeep.lastOfClients(sequence),
+                continuity);
     }
 
-    private static Ownership.Replica replica(
-            ShardRole shard, Ownership.Mode mode, Head seen, Path store, StoredState state)
-            throws IOException {
-        RepositoryPaths root = shard.root();
-        Leader identity = shard.replica().identity();
-        Leader first = identity.shard() == 0 ? null : root.shard(0).lastLeader().orElse(null);
-        // The founder is the standalone store that became this cluster. Read its backups only until
-        // shard 0 has a writer: after that they are irrelevant, and their encryption key may be
-        // gone.
-        boolean isUndecided =
-                seen.backups().isEmpty()
-                        && (identity.shard() == 0 ? !seen.isOf(identity.cluster()) : first == null);
-        try (Repository founder = isUndecided ? root.openIfPresent(false) : null) {
-            return new Ownership.Replica(
-                    identity,
-                    shard.replica().node(),
-                    root.isAdopting() && mode != Ownership.Mode.RETURNING,
-                    seen,
-                    first,
-                    founder == null
-                            ? null
-                            : facts(root.adopting(), store, state, founder.contents()));
-        }
-    }
-
-    /** Takes the backups over from the standalone store from which a cluster was created. */
-    private static void fenceOffFounder(
-            RepositoryPaths root, Ownership.Replica replica, Predecessor predecessor)
-            throws IOException {
-        Ownership facts = replica.founder();
-        boolean isLocal = root.site() instanceof RepositorySite.Local;
-        if (isLocal && facts == null) {
-            return;
-        }
-        try (Repository founder = openFounder(root, predecessor)) {
-            Head.Claim claim =
-                    found -> {
-                        if (!replica.adopts() && !found.isOf(replica.identity().cluster())) {
-                            predecessor.check(founder, facts);
-                        }
-                        return found.ledBy(replica.identity(), null);
-                    };
-            if (isLocal || founder.head().isReleased()) {
-                var ignored = claim.apply(founder.head());
-            } else {
-                founder.claim(claim);
-            }
-        }
-    }
-
-    private static Repository openFounder(RepositoryPaths root, Predecessor predecessor)
-            throws IOException {
-        try {
-            return root.openLocked();
-        } catch (LogKVException.Locked running) {
-            predecessor.noteLock();
-            return root.open();
-        }
+    public static LogKVException.Locked fencedOff() {
+        return new LogKVException.Locked(
+                "another writer has taken over the repository, so this writer is fenced off", null);
     }
 }

@@ -89,13 +89,14 @@ final class Uplink {
         return scheduler.millis() - previousAtMillis > MEASUREMENT_MILLIS_MAX;
     }
 
-    void put(String name, byte[] stored) throws IOException {
+    /** Uploads a chunk. The pace counts its bytes before compression, as the writer cuts them. */
+    void put(String name, byte[] stored, int chunkBytes) throws IOException {
         long began = scheduler.millis();
         int requestsBefore;
         long bytesBefore;
         synchronized (this) {
             requestsBefore = ++requests;
-            bytesBefore = loadBytes += stored.length;
+            bytesBefore = loadBytes += chunkBytes;
         }
         boolean isStored = false;
         try {
@@ -106,8 +107,8 @@ final class Uplink {
             synchronized (this) {
                 int count = Math.max(requestsBefore, requests--);
                 long bytes = Math.max(bytesBefore, loadBytes);
-                loadBytes -= stored.length;
-                var sample = new Pace.Sample(stored.length, millis, count, bytes, latencyMillis);
+                loadBytes -= chunkBytes;
+                var sample = new Pace.Sample(chunkBytes, millis, count, bytes, latencyMillis);
                 Pace next = pace.after(sample, medium);
                 needsMeasurement = isStored && sample.isSlow(medium) && isOutdated();
                 // A timeout lowers the pace, but a quick failure does not raise it.

@@ -29,8 +29,8 @@ public final class RepositoryCheck {
 
     private RepositoryCheck() {}
 
-    public static Backup.Verified run(Repository repository, ProgressListener listener)
-            throws IOException {
+    public static Backup.Verified run(
+            Repository repository, long nowMillis, ProgressListener listener) throws IOException {
         RepositoryListing contents = repository.contents();
         if (contents.isEmpty()) {
             throw new IllegalArgumentException(
@@ -46,6 +46,7 @@ public final class RepositoryCheck {
         SortedMap<String, FileRequirement> presentNeeds = FileRequirement.ofAll(present.backups());
         if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
             damage = damage(presentNeeds, damage.keySet(), repository.objects(), progress);
+            Restorer.advise(repository, damage, nowMillis);
         }
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
         damage.forEach((name, problem) ->

@@ -2,7 +2,9 @@ package dev.logkv.engine.backup.restore;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.History;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
@@ -13,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +58,11 @@ record RestorePlan(
             long nowMillis,
             Map<String, LogKVException.Corruption> lost)
             throws IOException {
+        if (line == RestorePoint.ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {
+            contents = contents.upTo(newest(contents, line));
+        }
         return switch (point) {
-            case RestorePoint.Newest() -> toEndOf(newest(contents), contents);
+            case RestorePoint.Newest() -> toEndOf(newest(contents, line), contents);
             case RestorePoint.OfBackup(long number) ->
                     toEndOf(numbered(contents, number), contents);
             case RestorePoint.AtTime(long millis) ->
@@ -65,12 +71,22 @@ record RestorePlan(
         };
     }
 
-    /** Returns the newest backup, or throws if there is none or its file is corrupt. */
-    static StoredBackup newest(RepositoryListing contents) {
+    /**
+     * Returns the newest backup of a timeline, or else the one that has all writes. Throws if there
+     * is none, or if a later one is corrupt.
+     */
+    static StoredBackup newest(RepositoryListing contents, int line) {
         if (contents.isEmpty()) {
             throw new IllegalArgumentException("there is no backup yet");
         }
-        long newest = contents.backups().isEmpty() ? 0 : contents.backups().getLast().number();
+        Optional<StoredBackup> chosen =
+                line == RestorePoint.ANY_LINE
+                        ? contents.current()
+                        : Optional.of(contents.timeline(line).backups().getLast());
+        long newest =
+                chosen.or(() -> contents.backups().reversed().stream().findFirst())
+                        .map(StoredBackup::number)
+                        .orElse(0L);
         if (!contents.damaged().isEmpty() && contents.damaged().lastKey() > newest) {
             LogKVException.Corruption problem = contents.damaged().lastEntry().getValue();
             throw new LogKVException.Corruption(
@@ -84,7 +100,9 @@ record RestorePlan(
                                             + "; restore it with --backup "
                                             + newest));
         }
-        return contents.backups().getLast();
+        return chosen.orElseThrow(() ->
+                new IllegalArgumentException(
+                        Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))));
     }
 
     private static StoredBackup numbered(RepositoryListing contents, long number) {
@@ -111,7 +129,7 @@ record RestorePlan(
     /** Looks up a sequence number in the newest history that starts at or before it. */
     private static List<RestorePlan> upTo(long sequence, RepositoryListing contents, int line) {
         boolean isAnyLine = line == RestorePoint.ANY_LINE;
-        newest(contents);
+        newest(contents, line);
         String earlier = null;
         String later = null;
         for (History history :

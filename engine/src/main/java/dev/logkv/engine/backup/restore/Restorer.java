@@ -3,16 +3,12 @@ package dev.logkv.engine.backup.restore;
 import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.format.Location;
 import dev.logkv.engine.backup.format.RepositoryListing;
-import dev.logkv.engine.backup.format.Series;
-import dev.logkv.engine.backup.format.StoredBackup;
+import dev.logkv.engine.backup.repository.ClusterChoice;
 import dev.logkv.engine.backup.repository.ObjectStore;
-import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.RepositorySite;
-import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.log.LogEnd;
@@ -31,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Restorer(
         InstantSource clock,
-        RandomGenerator random,
         AtomicBoolean hasAnswered,
-        @Nullable LossLimit lossLimit) {
+        @Nullable LossLimit lossLimit,
+        ClusterChoice choice) {
 
     /** See {@link Backup#allowingLoss}. */
     record LossLimit(Duration most, Consumer<String> warnings) {}
@@ -81,12 +76,16 @@ public record Restorer(
      */
     private static final int ATTEMPTS_MAX = 3;
 
-    public Restorer(InstantSource clock, RandomGenerator random) {
-        this(clock, random, new AtomicBoolean(), null);
+    public Restorer(InstantSource clock) {
+        this(clock, new AtomicBoolean(), null, ClusterChoice.NONE);
+    }
+
+    public Restorer choosing(ClusterChoice other) {
+        return new Restorer(clock, hasAnswered, lossLimit, other);
     }
 
     public Restorer allowingLoss(Duration most, Consumer<String> warnings) {
-        return new Restorer(clock, random, hasAnswered, new LossLimit(most, warnings));
+        return new Restorer(clock, hasAnswered, new LossLimit(most, warnings), choice);
     }
 
     /** Like {@link RepositoryPaths#call}, but through a {@link PatientStorage}. */
@@ -146,24 +145,14 @@ public record Restorer(
     private List<RestorePlan> plans(
             Request request, Repository repository, Map<String, LogKVException.Corruption> lost)
             throws IOException {
-        RepositoryListing contents = repository.contents();
         try {
-            List<RestorePlan> plans =
-                    RestorePlan.all(
-                            repository,
-                            contents,
-                            request.point,
-                            request.line,
-                            clock.millis(),
-                            lost);
-            if (request.line == RestorePoint.ANY_LINE
-                    && !(request.point instanceof RestorePoint.OfBackup)) {
-                StoredBackup chosen = plans.getFirst().backup();
-                Location own = Series.of(chosen, contents.backups()).location();
-                Ownership.checkDefault(
-                        contents, chosen, Takeover.others(request.places, contents, own));
-            }
-            return plans;
+            return RestorePlan.all(
+                    repository,
+                    choice.applyTo(repository.contents()),
+                    request.point,
+                    request.line,
+                    clock.millis(),
+                    lost);
         } catch (LogKVException.Corruption problem) {
             checkKey(problem);
             throw problem;
@@ -203,15 +192,14 @@ public record Restorer(
                     case RestorePoint.AtSequence ignored -> Long.MAX_VALUE;
                 };
         Instant time = Instant.ofEpochMilli(shorter.millis);
-        if (lossLimit == null || wantedMillis - lossLimit.most.toMillis() > shorter.millis) {
-            RepositoryListing contents = repository.contents();
-            throw refusal(
-                    shorter.loss,
-                    "the last point that can be restored is %s--sequence %s --line %s"
-                            .formatted(
-                                    lastTime(request, repository, shorter.millis),
-                                    shorter.plan.sequence(),
-                                    contents.timeline(shorter.plan.backup()).line()));
+        // A write in the very millisecond of a requested time is not before it.
+        boolean isExact =
+                request.point instanceof RestorePoint.AtTime(long millis)
+                        && millis <= shorter.millis;
+        if (!isExact
+                && (lossLimit == null
+                        || wantedMillis - lossLimit.most.toMillis() > shorter.millis)) {
+            throw refusal(shorter.loss, advice(repository, shorter, request.line, clock.millis()));
         }
         try {
             Backup.Restored restored = run(request, repository, shorter.plan);
@@ -228,24 +216,48 @@ public record Restorer(
         }
     }
 
-    /**
-     * Names the last time that can be restored, if there is one. The time of the last intact write
-     * may not be, because lost writes can have the same timestamp.
-     */
-    private String lastTime(Request request, Repository repository, long intactMillis)
+    private static String advice(Repository repository, Shorter shorter, int line, long nowMillis)
             throws IOException {
-        for (long millis : List.of(intactMillis, intactMillis - 1)) {
-            if (new TimeSearch(
-                            repository,
-                            repository.contents(),
-                            millis,
-                            clock.millis(),
-                            new HashMap<>())
-                    .isRestorable(request.line)) {
-                return "--until %s, or ".formatted(Instant.ofEpochMilli(millis));
-            }
+        RepositoryListing contents = repository.contents();
+        boolean hasTime =
+                (line != RestorePoint.ANY_LINE || !contents.isDisputed())
+                        && new TimeSearch(
+                                        repository,
+                                        contents,
+                                        shorter.millis,
+                                        nowMillis,
+                                        new HashMap<>())
+                                .isKnown(line);
+        return "the last point that can be restored is %s--sequence %s --line %s"
+                .formatted(
+                        hasTime
+                                ? "--until %s, or ".formatted(Instant.ofEpochMilli(shorter.millis))
+                                : "",
+                        shorter.plan.sequence(),
+                        contents.timeline(shorter.plan.backup()).line());
+    }
+
+    /** Adds the last point that can be restored to the loss that ends the newest backup early. */
+    static void advise(
+            Repository repository, Map<String, LogKVException.Corruption> lost, long nowMillis)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        List<RestorePlan> plans =
+                contents.current()
+                        .map(last -> RestorePlan.toEndOf(last, contents))
+                        .orElse(List.of());
+        Shorter shorter =
+                plans.stream().allMatch(plan -> plan.needsAny(lost.keySet()))
+                        ? shorter(repository, plans, lost)
+                        : null;
+        if (shorter != null) {
+            String advice = advice(repository, shorter, RestorePoint.ANY_LINE, nowMillis);
+            lost.computeIfPresent(
+                    shorter.loss.file(),
+                    (name, loss) ->
+                            new LogKVException.Corruption(
+                                    name, loss.offset(), loss.problem() + "; " + advice));
         }
-        return "";
     }
 
     /**
@@ -295,18 +307,25 @@ public record Restorer(
     private Backup.Restored run(Request request, Repository repository, RestorePlan plan)
             throws IOException {
         long nowMillis = clock.millis();
+        RepositoryListing contents = repository.contents();
+        boolean isRollback =
+                contents.current()
+                        .filter(last ->
+                                last.equals(plan.backup()) && last.sequence() == plan.sequence())
+                        .isEmpty();
+        int stamp = contents.roster().stamp() + choice.laterStamps();
         LogEnd end =
                 new StoreRestore(
                                 request.places.fileSystem(),
                                 repository,
                                 plan,
-                                repository.contents().feedsFrom(plan.backup()),
+                                contents.feedsFrom(plan.backup()),
                                 nowMillis,
                                 request.listener)
                         .run(
                                 request.target,
                                 StoreIds.restoredBranch(
-                                        nowMillis, repository.contents().fingerprint(), random),
+                                        nowMillis, stamp, plan.sequence(), isRollback),
                                 () -> markHold(request, plan));
         return new Backup.Restored(
                 request.target,

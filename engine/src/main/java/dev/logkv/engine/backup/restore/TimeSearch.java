@@ -85,7 +85,7 @@ final class TimeSearch {
      *     the message names the nearest times that can be restored
      */
     List<RestorePlan> plans(int line) throws IOException {
-        RestorePlan.newest(contents);
+        RestorePlan.newest(contents, line);
         Reading state;
         try {
             state = state(line);
@@ -107,12 +107,12 @@ final class TimeSearch {
         return RestorePlan.endingIn(state.history(), last, state.after());
     }
 
-    /** Returns whether the state at the target time is known, and its log is intact. */
-    boolean isRestorable(int line) throws IOException {
+    /** Returns whether the target time is covered, and not ambiguous. */
+    boolean isKnown(int line) throws IOException {
         try {
             var ignored = state(line);
-            return lost.isEmpty();
-        } catch (Refusal refusal) {
+            return true;
+        } catch (Refusal | IllegalArgumentException refusal) {
             return false;
         }
     }

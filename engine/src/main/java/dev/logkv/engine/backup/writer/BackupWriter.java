@@ -13,7 +13,6 @@ import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
-import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.backup.repository.Transfers;
 import dev.logkv.engine.backup.repository.Transfers.Sink;
 import dev.logkv.engine.base.entry.SegmentId;
@@ -47,11 +46,6 @@ public final class BackupWriter implements AutoCloseable {
 
     private static final String GAP =
             "the backup is complete, but some points in time before it cannot be restored: ";
-
-    private static final String NEW_COPY =
-            " starts a new series of backups, separate from those of another copy of"
-                    + " the store. If it replaces that copy, back it up once with --adopt"
-                    + " (Backup.adopting)";
 
     private final RepositoryPaths places;
     private final Path store;
@@ -120,12 +114,7 @@ public final class BackupWriter implements AutoCloseable {
         this.repository = repository;
         this.state = state;
         this.request = request;
-        accepted =
-                Takeover.facts(places, store, state, repository.contents())
-                        .accept(request.caughtUpMillis);
-        if (accepted.isNewCopy()) {
-            warnings.add(accepted.lineage().location().text() + NEW_COPY);
-        }
+        accepted = repository.writer().accept(repository, state, request.caughtUpMillis);
         if (request.joins) {
             BeforeLoad.add(
                     places.fileSystem(),
@@ -233,7 +222,7 @@ public final class BackupWriter implements AutoCloseable {
                         places.feeds(store));
         state.checkNotRecycled();
 
-        backup = caughtUp(backup, repository.contents());
+        backup = caughtUp(backup, repository.kept());
         repository.commit(backup);
         repository.objects().warnings.addAll(warnings);
         return new Written(backup, progress.newBytes());
@@ -251,9 +240,8 @@ public final class BackupWriter implements AutoCloseable {
      * while the new one was being written. Otherwise the newest backup would lack writes that were
      * already backed up.
      */
-    private static StoredBackup caughtUp(StoredBackup backup, RepositoryListing contents) {
-        StoredBackup previous =
-                contents.backups().isEmpty() ? backup : contents.backups().getLast();
+    private static StoredBackup caughtUp(StoredBackup backup, List<StoredBackup> earlier) {
+        StoredBackup previous = earlier.isEmpty() ? backup : earlier.getLast();
         if (!previous.timeline().equals(backup.timeline())
                 || previous.sequence() <= backup.sequence()) {
             return backup;

@@ -2,6 +2,7 @@ package dev.logkv.engine.backup.writer;
 
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
@@ -140,7 +141,13 @@ final class ChunkUpload implements Job.Task {
                 knownAt(at)
                         .filter(known -> known.digest().equals(digest))
                         .findFirst()
-                        .orElse(new Chunk(at, content.length, digest, generation));
+                        .orElse(
+                                new Chunk(
+                                        at,
+                                        content.length,
+                                        digest,
+                                        generation,
+                                        RepositoryFiles.isLog(source.name)));
         return new Stored(chunk, objects.ensure(chunk.name(source.name), content));
     }
 

@@ -1,13 +1,12 @@
 package dev.logkv.engine.backup.writer;
 
 import dev.logkv.engine.backup.format.Lineage;
-import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import java.util.List;
 
 /**
- * Decides which backups of a {@link Series} a prune keeps. It keeps one backup and all later ones.
- * Each rule is a pure function.
+ * Decides which of a writer's backups a prune keeps. It keeps one backup and all later ones. Each
+ * rule is a pure function.
  */
 public sealed interface RetentionRule {
 
@@ -27,8 +26,8 @@ public sealed interface RetentionRule {
      *     states. Until then, the previous backup's last state may have been current
      */
     record Dated(long number, boolean isExtra, long endMillis, long beginMillis) {
-        public static List<Dated> of(Series series) {
-            return series.backups().stream().map(Dated::of).toList();
+        public static List<Dated> of(List<StoredBackup> backups) {
+            return backups.stream().map(Dated::of).toList();
         }
 
         private static Dated of(StoredBackup backup) {
@@ -112,19 +111,6 @@ public sealed interface RetentionRule {
                             && first < backups.size()
                             && backups.get(first).beginMillis > nowMillis - periodMillis;
             return needsPrevious ? first - 1 : first;
-        }
-    }
-
-    /** Removes at most the oldest backup that another rule removes. */
-    record OldestOf(RetentionRule rule) implements RetentionRule {
-        @Override
-        public long oldestKept(List<Dated> backups) {
-            return Math.min(rule.oldestKept(backups), backups.getFirst().number + 1);
-        }
-
-        @Override
-        public boolean isOutdated(Dated backup) {
-            return rule.isOutdated(backup);
         }
     }
 }

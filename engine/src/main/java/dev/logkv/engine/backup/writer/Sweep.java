@@ -2,7 +2,7 @@ package dev.logkv.engine.backup.writer;
 
 import dev.logkv.Backup;
 import dev.logkv.engine.backup.format.RepositoryListing;
-import dev.logkv.engine.backup.format.Series;
+import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Deletion;
 import dev.logkv.engine.backup.repository.FileRequirement;
@@ -50,7 +50,7 @@ public final class Sweep {
 
     /** Returns whether a prune would remove a backup. */
     public static boolean hasExpired(Repository repository, RetentionRule rule) throws IOException {
-        return !expired(repository.contents(), rule).isEmpty();
+        return !expired(repository, rule).isEmpty();
     }
 
     /** Runs a whole prune; see {@link #begin}. */
@@ -97,9 +97,9 @@ public final class Sweep {
     }
 
     /**
-     * Removes the backups of each series that a rule does not keep. The returned job deletes the
-     * files that only the removed backups needed, and changes no backup. Does nothing while a
-     * restore from a directory is running.
+     * Removes the writer's backups that a rule does not keep. The returned job deletes the files
+     * that only the removed backups needed, and changes no backup. Does nothing while a restore
+     * from a directory is running.
      *
      * @param storeFiles see {@link Deletion#Deletion}
      */
@@ -113,7 +113,7 @@ public final class Sweep {
     }
 
     private Job begin(RetentionRule rule) throws IOException {
-        List<Long> expired = expired(repository.contents(), rule);
+        List<Long> expired = expired(repository, rule);
         if (!repository.remove(expired)) {
             isDeferred = !expired.isEmpty();
             return job;
@@ -162,19 +162,37 @@ public final class Sweep {
      * encryption key, and its time is unknown. It is therefore removed only if it precedes the kept
      * backups, and a later backup is outdated.
      */
-    private static List<Long> expired(RepositoryListing contents, RetentionRule rule) {
+    private static List<Long> expired(Repository repository, RetentionRule rule)
+            throws IOException {
+        RepositoryListing contents = repository.contents();
+        List<RetentionRule.Dated> backups = RetentionRule.Dated.of(repository.kept());
+        if (backups.isEmpty()) {
+            return List.of();
+        }
+        long oldest = rule.oldestKept(backups);
+        long nowMillis =
+                rule instanceof RetentionRule.ByAge byAge
+                        ? byAge.nowMillis()
+                        : backups.getLast().endMillis();
+        for (Member other : contents.roster().members()) {
+            // A store that has been replaced may return, so its own retention counts too.
+            var ofOther = new RetentionRule.ByAge(nowMillis, other.keptMillis());
+            for (RetentionRule.Dated backup : RetentionRule.Dated.of(contents.of(other.series()))) {
+                if (other.series() != repository.series()
+                        && other.keptMillis() > 0
+                        && !ofOther.isOutdated(backup)) {
+                    oldest = Math.min(oldest, backup.number());
+                }
+            }
+        }
         Set<Long> expired = new TreeSet<>();
-        for (Series series : Series.all(contents.backups())) {
-            List<RetentionRule.Dated> backups = RetentionRule.Dated.of(series);
-            long oldest = rule.oldestKept(backups);
-            for (RetentionRule.Dated backup : backups) {
-                if (backup.number() < oldest) {
-                    expired.add(backup.number());
-                }
-                if (rule.isOutdated(backup)) {
-                    expired.addAll(
-                            contents.damaged().headMap(Math.min(oldest, backup.number())).keySet());
-                }
+        for (RetentionRule.Dated backup : backups) {
+            if (backup.number() < oldest) {
+                expired.add(backup.number());
+            }
+            if (rule.isOutdated(backup)) {
+                expired.addAll(
+                        contents.damaged().headMap(Math.min(oldest, backup.number())).keySet());
             }
         }
         return List.copyOf(expired);

@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -192,14 +191,6 @@ public final class DiskFileSystem implements FileSystem {
     public long directoryNumber(Path path) throws IOException {
         Inode inode = Inode.ifLeadsTo(path);
         return inode == null ? 0 : inode.number();
-    }
-
-    @Override
-    public String mount(Path path) throws IOException {
-        Path boot = Path.of("/proc/sys/kernel/random/boot_id");
-        BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-        return (Files.isReadable(boot) ? Files.readString(boot) : "")
-                + Objects.requireNonNullElse(attributes.fileKey(), attributes.creationTime());
     }
 
     /** Returns a description of the process that has a store open for writing, or null if none. */

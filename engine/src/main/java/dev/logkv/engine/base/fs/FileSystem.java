@@ -82,14 +82,6 @@ public interface FileSystem {
         return 0;
     }
 
-    /**
-     * Returns a text that tells an existing directory from a copy with the same host name and path.
-     * It may change when the machine restarts or the disk is mounted again.
-     */
-    default String mount(Path path) throws IOException {
-        return "";
-    }
-
     /** Returns whether a directory can be renamed while it is locked; not so on Windows. */
     default boolean renamesLockedDirectory(Path path) {
         return true;

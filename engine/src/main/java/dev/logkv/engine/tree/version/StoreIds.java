@@ -17,12 +17,15 @@ public final class StoreIds {
      */
     private static final long RESTORED = 0x52535452L;
 
+    /** The same for a store that was restored to an earlier state. On disk: never change. */
+    private static final long ROLLED_BACK = 0x52535442L;
+
     /** The same for the id of a repaired store. On disk: never change. */
     private static final long REPAIRED = 0x52505244L;
 
     /**
-     * The number of random bits below the restore time, in the upper half of a restored store's
-     * branch id. On disk: never change.
+     * The number of bits below the restore time, in the upper half of a restored store's branch id.
+     * On disk: never change.
      */
     private static final int TIME_SHIFT = 16;
 
@@ -84,14 +87,27 @@ public final class StoreIds {
     }
 
     /**
-     * Returns a new branch id that records when its store was restored.
+     * Returns a new branch id that records when its store was restored, and to what.
      *
-     * @param fingerprint identifies the repository's newest state at that time
+     * @param stamp identifies the writes that the repository had at that time
+     * @param sequence the restored store's sequence number
+     * @param isRollback whether the store lacks some of those writes
      */
-    public static UUID restoredBranch(long nowMillis, int fingerprint, RandomGenerator random) {
+    public static UUID restoredBranch(
+            long nowMillis, int stamp, long sequence, boolean isRollback) {
         return new UUID(
-                (nowMillis << TIME_SHIFT) | random.nextInt(1 << TIME_SHIFT),
-                (RESTORED << Integer.SIZE) | Integer.toUnsignedLong(fingerprint));
+                (nowMillis << TIME_SHIFT) | (hash(sequence) >>> TIME_SHIFT),
+                ((isRollback ? ROLLED_BACK : RESTORED) << Integer.SIZE)
+                        | Integer.toUnsignedLong(stamp));
+    }
+
+    public static boolean isRollback(UUID branch) {
+        return (branch.getLeastSignificantBits() >>> Integer.SIZE) == ROLLED_BACK;
+    }
+
+    /** Returns whether a restored store began with this sequence number, judged by 16 bits. */
+    public static boolean isRestoredTo(UUID branch, long sequence) {
+        return (char) branch.getMostSignificantBits() == hash(sequence) >>> TIME_SHIFT;
     }
 
     /** Returns the fingerprint of a store's state. On disk: never change. */
@@ -100,15 +116,15 @@ public final class StoreIds {
         return hash(~sequence ^ branch.getMostSignificantBits());
     }
 
-    /** Returns whether a store was restored while the repository had this fingerprint. */
-    public static boolean isRestoredAt(UUID branch, int fingerprint) {
+    /** Returns whether a store was restored while the repository had this stamp. */
+    public static boolean isRestoredAt(UUID branch, int stamp) {
         return restoredMillis(branch).isPresent()
-                && (int) branch.getLeastSignificantBits() == fingerprint;
+                && (int) branch.getLeastSignificantBits() == stamp;
     }
 
     /** Returns when a store was restored, or empty if the branch id is not from a restore. */
     public static OptionalLong restoredMillis(UUID branch) {
-        return (branch.getLeastSignificantBits() >>> Integer.SIZE) == RESTORED
+        return (branch.getLeastSignificantBits() >>> Integer.SIZE) == RESTORED || isRollback(branch)
                 ? OptionalLong.of(branch.getMostSignificantBits() >> TIME_SHIFT)
                 : OptionalLong.empty();
     }

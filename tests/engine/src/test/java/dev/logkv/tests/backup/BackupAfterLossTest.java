@@ -40,7 +40,6 @@ class BackupAfterLossTest {
                 fs,
                 new SimulatedScheduler(1, clock),
                 clock,
-                new SplittableRandom(1),
                 new RepositorySite.Local(BackupFixture.BACKUPS));
     }
 

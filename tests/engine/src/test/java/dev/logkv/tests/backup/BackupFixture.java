@@ -26,7 +26,6 @@ import dev.logkv.tests.corruption.SmallTrees;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
-import java.util.SplittableRandom;
 
 /**
  * Test fixture: a small store, a model of its write history, and a backup repository, on a
@@ -115,11 +114,7 @@ public final class BackupFixture {
     /** Returns the repository on another file system, such as a crash image. */
     BackupRepository backups(FileSystem other) {
         return new BackupRepository(
-                other,
-                new SimulatedScheduler(1, clock),
-                clock,
-                new SplittableRandom(clock.millis()),
-                new RepositorySite.Local(BACKUPS));
+                other, new SimulatedScheduler(1, clock), clock, new RepositorySite.Local(BACKUPS));
     }
 
     /**

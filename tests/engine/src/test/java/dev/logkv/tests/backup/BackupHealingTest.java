@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.tests.corruption.DamagedStore;
 import java.io.IOException;
@@ -78,7 +79,8 @@ class BackupHealingTest {
                 }
                 replace(BACKUPS, files);
 
-                assertThat(site.backups.create(STORE, NONE).newBytes()).isEqualTo(bytes.length);
+                assertThat(site.backups.create(STORE, NONE).newBytes())
+                        .isEqualTo(Chunk.named(name, bytes.length).bytes());
                 assertThat(site.backups.verify(NONE).sound())
                         .as("fault %s in %s", fault, name)
                         .containsExactly(1L, 2L);

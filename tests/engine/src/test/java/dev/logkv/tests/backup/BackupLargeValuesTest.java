@@ -71,7 +71,6 @@ class BackupLargeValuesTest {
                 on,
                 new SimulatedScheduler(1, clock),
                 clock,
-                new SplittableRandom(clock.millis()),
                 new RepositorySite.Local(BackupFixture.BACKUPS));
     }
 
@@ -149,8 +148,11 @@ class BackupLargeValuesTest {
     @Test
     void create_again_comparesEachValueOnce_andCopiesNone() {
         SimulatedStore store = open(SimulatedStore.PATH, 1 << 20);
+        var random = new SplittableRandom(1);
         for (int i = 0; i < 400; i++) {
-            store.db().put(key(i), new byte[VALUE_BYTES]);
+            byte[] value = new byte[VALUE_BYTES];
+            random.nextBytes(value);
+            store.db().put(key(i), value);
         }
         store.scheduler().runUntilIdle();
         backups(fs).create(SimulatedStore.PATH, ProgressListener.NONE);

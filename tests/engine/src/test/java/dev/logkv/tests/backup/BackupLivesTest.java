@@ -142,7 +142,6 @@ class BackupLivesTest {
                         disk.wrap(site.fs),
                         site.scheduler,
                         site.clock,
-                        new SplittableRandom(1),
                         new RepositorySite.Remote(bucket.client()));
 
         run(

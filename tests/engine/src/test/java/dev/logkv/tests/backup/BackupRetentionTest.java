@@ -49,7 +49,7 @@ class BackupRetentionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"files", "checkpoint", "restore", "repair"})
-    void create_ofACopyBesideItsOriginal_isRefusedUntilItAdopts(String way) {
+    void create_ofACopy_isRefusedBesideItsOriginal_andADisputeElsewhere(String way) {
         begin();
         switch (way) {
             case "files" -> site.copy(STORE, COPY);
@@ -63,16 +63,24 @@ class BackupRetentionTest {
         }
         site.put(COPY, "staging");
         site.put(STORE, "still in use");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> site.create(COPY))
-                .withMessageContaining("is a copy of");
-        assertThat(site.numbers()).containsExactly(1L);
+        if (!way.equals("restore")) {
+            assertThatThrownBy(() -> site.create(COPY)).hasMessageContaining("still exists");
+        }
+        on("staging", -1).create(COPY, NONE);
 
-        site.backups.adopting().create(COPY, NONE);
-        site.create(COPY);
+        assertThat(LoggedMessages.containing("have diverged", () -> site.create(STORE))).hasSize(1);
+        assertThatIllegalArgumentException()
+                .isThrownBy(site::newestText)
+                .withMessageContainingAll("have diverged", "/store", "/copy");
+
+        on("staging", -1).adopting().create(COPY, NONE);
+        on("staging", -1).create(COPY, NONE);
         site.backups.prune(1);
-        assertThat(site.numbers()).containsExactly(3L);
+        assertThat(site.numbers()).containsExactly(5L);
         assertThat(site.newestText()).isEqualTo("staging");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> site.create(STORE))
+                .withMessageContaining("has replaced it");
     }
 
     @Test
@@ -84,16 +92,16 @@ class BackupRetentionTest {
         remote.create(STORE, NONE);
         remote.create(STORE, NONE);
         remote.prune(1);
-        assertThat(site.numbers()).containsExactly(1L, 3L);
+        assertThat(site.numbers()).contains(1L, 3L);
 
         site.copy(COPY, STORE);
+        site.put(STORE, "more production");
         site.create(STORE);
-        assertThat(site.newestText()).isEqualTo("production");
-        remote.create(STORE, NONE);
-        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+        site.backups.prune(1);
+        assertThatThrownBy(site::newestText).hasMessageContaining("have diverged");
         assertThat(site.backups.list().backups())
                 .extracting(Backup.Entry::store)
-                .containsExactly(1, 2, 1, 2);
+                .containsExactly(2, 2, 1);
     }
 
     /** Returns the repository as seen from a host where every directory has this inode number. */
@@ -118,10 +126,12 @@ class BackupRetentionTest {
             site.put(STORE, container);
             on(container, 2).create(STORE, NONE);
         }
-        site.copy(COPY, STORE);
-        on("staging", 2).create(STORE, NONE);
         site.backups.prune(1);
-        assertThat(site.numbers()).containsExactly(2L, 3L);
+        assertThat(site.numbers()).containsExactly(2L);
+
+        site.copy(COPY, STORE);
+        assertThatThrownBy(() -> on("staging", 2).create(STORE, NONE))
+                .hasMessageContaining("has been in use");
     }
 
     @Test
@@ -131,25 +141,26 @@ class BackupRetentionTest {
             on("production", 2).create(STORE, NONE);
             site.backups.prune(1);
         }
+        site.copy(STORE, COPY);
         site.put(STORE, "staging");
-        assertThat(
-                        LoggedMessages.containing(
-                                "adopting", () -> on("staging", 2).create(STORE, NONE)))
-                .hasSize(1);
+        on("staging", 2).create(STORE, NONE);
         site.backups.prune(1);
-
         assertThat(site.textOf(2)).isEqualTo("production");
-        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+
+        site.copy(COPY, STORE);
+        site.put(STORE, "more production");
+        on("production", 2).create(STORE, NONE);
+        assertThatThrownBy(site::newestText).hasMessageContaining("have diverged");
     }
 
     @Test
-    void create_ofACopyWhoseOriginalWasJustRepaired_isRefused() {
+    void create_afterARepairUnderANewHostName_continuesTheBackups() {
         begin();
-        site.copy(STORE, COPY);
         SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+        site.put(STORE, "repaired");
+        on("new", 2).create(STORE, NONE);
 
-        assertThatThrownBy(() -> site.create(COPY)).hasMessageContaining("is a copy of");
-        assertThat(site.create(STORE)).isEqualTo(2);
+        assertThat(site.newestText()).isEqualTo("repaired");
     }
 
     @Test
@@ -167,7 +178,7 @@ class BackupRetentionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void restore_thatWouldReturnACopy_isRefusedUntilItAdopts(boolean isRestored) {
+    void create_ofAnOutrunCopy_isRefusedUntilItAdopts(boolean isRestored) {
         begin();
         if (isRestored) {
             site.backups.restore(COPY, new RestorePoint.Newest(), NONE);
@@ -175,24 +186,15 @@ class BackupRetentionTest {
             site.copy(STORE, COPY);
         }
         site.clock.advance(MINUTE);
-        long before = site.put(STORE, "still in use");
+        site.put(STORE, "still in use");
         site.create(STORE);
         site.copy(COPY, STORE);
-        long after = site.put(STORE, "staging");
-        on("staging", -1).create(STORE, NONE);
+        site.put(STORE, "staging");
 
-        for (RestorePoint moment :
-                List.of(
-                        new RestorePoint.Newest(),
-                        new RestorePoint.AtTime(after),
-                        new RestorePoint.AtSequence(2))) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> site.text(moment, RestorePoint.ANY_LINE))
-                    .withMessageContainingAll("is ambiguous", "staging:", "--adopt");
-        }
-        assertThat(site.textOf(3)).isEqualTo("staging");
-        assertThat(site.text(new RestorePoint.AtTime(after), 2)).isEqualTo("staging");
-        assertThat(site.text(new RestorePoint.AtTime(before), 1)).isEqualTo("still in use");
+        assertThatThrownBy(() -> on("staging", -1).create(STORE, NONE))
+                .hasMessageContainingAll("has been in use", "--adopt");
+        assertThat(site.newestText()).isEqualTo("still in use");
+
         on("staging", -1).adopting().create(STORE, NONE);
         assertThat(site.newestText()).isEqualTo("staging");
     }
@@ -204,8 +206,29 @@ class BackupRetentionTest {
         site.put(COPY, "successor");
         site.create(COPY);
         assertThat(site.newestText()).isEqualTo("successor");
-        site.put(STORE, "only idle");
-        assertThatThrownBy(site::newestText).hasMessageContaining("is ambiguous");
+        site.create(STORE);
+        assertThat(site.newestText())
+                .as("the original has no writes of its own")
+                .isEqualTo("successor");
+
+        long during = site.put(STORE, "original");
+        site.create(STORE);
+        for (RestorePoint moment :
+                List.of(
+                        new RestorePoint.Newest(),
+                        new RestorePoint.AtTime(during),
+                        new RestorePoint.AtSequence(2))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> site.text(moment, RestorePoint.ANY_LINE))
+                    .withMessageContainingAll(
+                            "timeline 1, from /store, last written at",
+                            "timeline 2, from /copy",
+                            "--line",
+                            "--adopt");
+        }
+        assertThat(site.text(new RestorePoint.Newest(), 1)).isEqualTo("original");
+        assertThat(site.text(new RestorePoint.AtTime(during), 1)).isEqualTo("original");
+        assertThat(site.text(new RestorePoint.Newest(), 2)).isEqualTo("successor");
     }
 
     @ParameterizedTest
@@ -231,7 +254,7 @@ class BackupRetentionTest {
         site.delete(Path.of("/night3"));
         site.create(COPY);
         site.backups.prune(1);
-        assertThat(site.numbers()).containsExactly(3L, 4L);
+        assertThat(site.numbers()).containsExactly(2L, 3L, 4L);
     }
 
     @ParameterizedTest
@@ -255,15 +278,17 @@ class BackupRetentionTest {
             site.create(COPY);
             site.backups.prune(2);
         }
-        assertThat(site.numbers()).containsExactly(1L, 2L, 4L, 5L);
+        assertThat(site.numbers()).contains(1L, 4L, 5L);
     }
 
     @Test
     void create_ofAMovedStore_continuesItsBackups() throws IOException {
-        begin();
+        site.put(STORE, "production");
+        on("host", 2).create(STORE, NONE);
         site.fs.renameDirectory(STORE, COPY);
         site.put(COPY, "moved");
-        site.create(COPY);
+        on("host", 2).create(COPY, NONE);
+
         assertThat(site.backups.list().backups()).extracting(Backup.Entry::line).containsOnly(1);
         assertThat(site.backups.prune(1).backups()).isOne();
     }

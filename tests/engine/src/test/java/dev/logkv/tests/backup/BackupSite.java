@@ -16,6 +16,7 @@ import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.testkit.Compressed;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -23,15 +24,20 @@ import dev.logkv.testkit.VirtualClock;
 import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.corruption.DamagedStore;
 import dev.logkv.tests.corruption.SmallTrees;
+import dev.logkv.tests.support.Interception;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Test fixture: a backup repository, and stores that each keep one string under a fixed key, on a
@@ -48,19 +54,32 @@ public final class BackupSite {
     final VirtualClock clock = new VirtualClock();
     final SimulatedScheduler scheduler = new SimulatedScheduler(1, clock);
     public final BackupRepository backups = backups(fs);
+    private final Map<BackgroundBackup, Long> dueMillis = new IdentityHashMap<>();
 
     BackupRepository backups(FileSystem on) {
-        return new BackupRepository(
-                on, scheduler, clock, new SplittableRandom(1), new RepositorySite.Local(BACKUPS));
+        return new BackupRepository(on, scheduler, clock, new RepositorySite.Local(BACKUPS));
     }
 
     BackupRepository backups(BackupStorage storage) {
+        return new BackupRepository(fs, scheduler, clock, new RepositorySite.Remote(storage));
+    }
+
+    /** Returns a repository as another machine sees it: the directory if there is no storage. */
+    BackupRepository backups(String host, @Nullable BackupStorage storage) {
+        FileSystem named =
+                Interception.of(
+                        FileSystem.class,
+                        (_, method, arguments) ->
+                                method.getName().equals("host")
+                                        ? host
+                                        : Interception.call(fs, method, arguments));
         return new BackupRepository(
-                fs,
+                named,
                 scheduler,
                 clock,
-                new SplittableRandom(clock.millis()),
-                new RepositorySite.Remote(storage));
+                storage == null
+                        ? new RepositorySite.Local(BACKUPS)
+                        : new RepositorySite.Remote(storage));
     }
 
     public LogKV open(Path path) {
@@ -87,6 +106,14 @@ public final class BackupSite {
         try (LogKV store = open(path)) {
             return put(store, text);
         }
+    }
+
+    /** Returns a text that does not compress. */
+    static String noise(int length) {
+        return new SplittableRandom(length)
+                .ints(length, '!', '~')
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
     }
 
     public long create(Path path) {
@@ -142,6 +169,30 @@ public final class BackupSite {
     void run(BackgroundBackup backup, int cycles) {
         for (int i = 0; i < cycles; i++) {
             scheduler.advance(backup.cycle());
+        }
+    }
+
+    /** Runs backups side by side, each with its own pauses. */
+    void runTogether(int seconds, BackgroundBackup... running) {
+        for (int i = 0; i < seconds; i++) {
+            for (BackgroundBackup backup : running) {
+                if (dueMillis.getOrDefault(backup, 0L) <= scheduler.millis()) {
+                    dueMillis.put(backup, scheduler.millis() + backup.cycle());
+                }
+            }
+            scheduler.advance(1_000);
+        }
+    }
+
+    /** Deletes a key as a server's expiry does. */
+    void expire(Path path, Upkeep upkeep) {
+        try (LogKV store = open(path)) {
+            upkeep.write(
+                    store,
+                    () -> {
+                        store.delete(new byte[] {2});
+                        return 1;
+                    });
         }
     }
 

@@ -136,7 +136,7 @@ class BackupTimelinesTest {
         History history = home.history.upTo(home.history.pointOf(first));
         BackupFixture copy = new BackupFixture(fs, COPY, history, home.clock, 9);
         write(copy, 3);
-        copy.create();
+        copy.adopt();
         copy.check(new RestorePoint.Newest());
 
         replace(name, whole);

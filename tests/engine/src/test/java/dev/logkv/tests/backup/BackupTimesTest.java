@@ -165,7 +165,7 @@ class BackupTimesTest {
         site.create(COPY);
         long both = site.put(STORE, "original");
         site.create(STORE);
-        site.create(COPY);
+        site.backups.adopting().create(COPY, NONE);
 
         assertRefused(both, "timeline 1 and timeline 2");
         assertThat(site.text(new RestorePoint.AtTime(both), 1)).isEqualTo("original");

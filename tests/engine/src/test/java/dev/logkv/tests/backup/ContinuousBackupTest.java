@@ -258,7 +258,7 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void replacedStore_staysFencedOff_evenAfterItsRestart() {
+    void replacedStore_thatIsWrittenTo_isBackedUpInADispute() {
         site.put(STORE, "old");
         BackgroundBackup old = writer.unstarted(STORE, Policy.DEFAULT);
         site.run(old, 1);
@@ -271,10 +271,10 @@ class ContinuousBackupTest {
         BackgroundBackup restarted = writer.unstarted(STORE, Policy.DEFAULT);
         restarted.finish();
 
-        assertThat(old.status().problem().orElseThrow()).contains("fenced off");
-        assertThat(restarted.status().problem().orElseThrow())
-                .contains("does not continue", "--adopt");
-        assertThat(site.newestText(reader)).isEqualTo("new");
+        assertThat(old.status().problem().orElseThrow()).contains("have diverged");
+        assertThat(restarted.status().problem().orElseThrow()).contains("have diverged", "--adopt");
+        assertThat(site.text(reader, new RestorePoint.Newest(), 1)).isEqualTo("stale");
+        assertThat(site.text(reader, new RestorePoint.Newest(), 2)).isEqualTo("new");
     }
 
     @Test
@@ -294,7 +294,7 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void leaders_takeTurns_butNotWithAnOlderTermOrCluster() {
+    void leaders_takeTurns_butNotWithAnOlderTerm() {
         site.put(STORE, "start");
         site.copy(STORE, COPY);
         BackupRepository shard = reader.shard(0);
@@ -308,7 +308,7 @@ class ContinuousBackupTest {
             points.put(site.put(replica, "term " + term), "term " + term);
             backup.finish();
             BackgroundBackup stale =
-                    site.leading(writer, leader(new UUID(0, 0), 0, term < 4 ? term - 1 : 99))
+                    site.leading(writer, leader(new UUID(0, 0), 0, Math.min(term - 1, 2)))
                             .unstarted(STORE, Policy.DEFAULT);
             var ignored = stale.cycle();
             stale.finish();
@@ -379,25 +379,8 @@ class ContinuousBackupTest {
         assertThatThrownBy(reader::checkUnused).hasMessageContaining("of a cluster");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void standaloneServer_isFencedOffByTheClusterRestoredFromIt(boolean isDirectory) {
-        BackupRepository repository = isDirectory ? site.backups : writer;
-        site.put(STORE, "old");
-        BackgroundBackup old = repository.unstarted(STORE, Policy.DEFAULT);
-        site.run(old, 1);
-        repository.restore(COPY, new RestorePoint.Newest(), NONE);
-        outwait(site.leading(repository, leader(new UUID(1, 0), 0, 1)), COPY);
-        site.put(STORE, "stale");
-        site.run(old, 3);
-        old.finish();
-
-        assertThat(old.status().problem()).isPresent();
-        assertThat(site.newestText(repository)).isEqualTo("old");
-    }
-
     @Test
-    void oldMachine_cannotFenceOffAReplacementThatHasNoBackupYet() {
+    void oldMachine_doesNotEndTheFirstBackupOfItsReplacement() {
         site.put(STORE, "old");
         once(writer, STORE);
         reader.restore(COPY, new RestorePoint.Newest(), NONE);
@@ -407,8 +390,8 @@ class ContinuousBackupTest {
         BackgroundBackup replacement = writer.unstarted(COPY, Policy.DEFAULT);
         site.run(replacement, 1);
 
-        assertThat(once(reader, STORE)).contains("has taken over");
-        assertThatThrownBy(() -> reader.create(STORE, NONE)).hasMessageContaining("has taken over");
+        assertThat(once(reader, STORE)).isEmpty();
+        reader.create(STORE, NONE);
         faults = () -> Fault.NONE;
         replacement.finish();
         assertThat(site.newestText(reader)).isEqualTo("new");
@@ -490,7 +473,7 @@ class ContinuousBackupTest {
         site.put(STORE, "two");
         site.run(backup, 3);
         assertThat(backup.status().problem()).isPresent();
-        site.run(backup, 45);
+        site.run(backup, 95);
         backup.finish();
 
         assertThat(site.newestText(reader)).isEqualTo("two");
@@ -558,10 +541,8 @@ class ContinuousBackupTest {
         reader.restore(COPY, new RestorePoint.Newest(), NONE);
         site.put(COPY, "new");
         outwait(site.backups(careless).asOnlyWriter(), COPY);
-        site.put(STORE, "stale");
         old.finish();
-
-        assertThat(old.status().problem().orElseThrow()).contains("fenced off");
+        assertThat(old.status().problem().orElseThrow()).contains("has been replaced");
         assertThat(site.newestText(reader)).isEqualTo("new");
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.logkv.Backup;
 import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.Durability;
@@ -169,15 +170,15 @@ class DamagedRestoreTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, in a table, , false",
-        "1, a, in a table, false",
-        "2, b, a, false",
-        "0, in a table, , true",
-        "1, a, in a table, true",
-        "2, b, a, true"
+        "0, in a table, false",
+        "1, a, false",
+        "2, b, false",
+        "0, in a table, true",
+        "1, a, true",
+        "2, b, true"
     })
     void restore_withoutAChunkOfTheLog_namesTheLastPoint_whichCanBeRestored(
-            int lost, String last, String lastByTime, boolean isCorrupt) {
+            int lost, String last, boolean isCorrupt) {
         List<String> chunks = new ArrayList<>();
         backUpChunks(chunks);
         if (isCorrupt) {
@@ -191,7 +192,7 @@ class DamagedRestoreTest {
                 .isInstanceOf(LogKVException.Corruption.class)
                 .hasMessageContaining(chunks.get(lost));
         Matcher advice =
-                Pattern.compile("(?:--until (\\S+), or )?--sequence (\\d+) --line 1")
+                Pattern.compile("--until (\\S+), or --sequence (\\d+) --line 1")
                         .matcher(refusal.getMessage());
         assertThat(advice.find()).as(refusal.getMessage()).isTrue();
 
@@ -201,13 +202,13 @@ class DamagedRestoreTest {
                                 new RestorePoint.AtSequence(Long.parseLong(advice.group(2))),
                                 1))
                 .isEqualTo(last);
-        // A time ends before the last intact write, whose millisecond lost writes can share.
-        String time = advice.group(1);
-        assertThat(
-                        time == null
-                                ? null
-                                : site.textAt(repository, Instant.parse(time).toEpochMilli()))
-                .isEqualTo(lastByTime);
+        assertThat(site.textAt(repository, Instant.parse(advice.group(1)).toEpochMilli()))
+                .isEqualTo(last);
+        assertThat(repository.verify(NONE).problems())
+                .singleElement()
+                .extracting(Backup.Problem::problem)
+                .asString()
+                .endsWith(advice.group());
     }
 
     @Test

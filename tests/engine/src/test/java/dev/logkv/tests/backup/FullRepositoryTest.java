@@ -55,7 +55,7 @@ class FullRepositoryTest {
         backUpFourTexts(site.backups);
         BackgroundBackup backup = site.backups.unstarted(STORE, POLICY);
         site.run(backup, 2);
-        String last = "last".repeat(200);
+        String last = BackupSite.noise(800);
         site.put(store, last);
         fillDisk(freeBytes);
 

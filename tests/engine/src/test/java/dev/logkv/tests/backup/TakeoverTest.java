@@ -13,27 +13,23 @@ import dev.logkv.ContinuousBackup.Policy;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
+import dev.logkv.engine.backup.repository.ForwardingStorage;
 import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.serving.Leader;
+import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.testkit.SimulatedStore;
 import dev.logkv.tests.backup.MemoryBucket.Fault;
 import dev.logkv.tests.corruption.SmallTrees;
-import dev.logkv.tests.support.Interception;
 import dev.logkv.tests.support.QuietLog;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +48,6 @@ class TakeoverTest {
     private final BackupRepository remote =
             site.backups(bucket.client(() -> isDown ? Fault.THROTTLED : Fault.NONE));
     private final List<BackgroundBackup> started = new ArrayList<>();
-    private final Map<BackgroundBackup, Long> dueMillis = new IdentityHashMap<>();
 
     /** What production and its copy are. */
     enum Kind {
@@ -86,7 +81,7 @@ class TakeoverTest {
     /** Production is idle, so only its heartbeats and its restart show that it is alive. */
     @ParameterizedTest
     @MethodSource("kindsAndSites")
-    void copy_besideProduction_neverTakesOver_notEvenOnceThatHasStopped(
+    void copy_besideProduction_neverTakesOver_andStaysRefusedOnceItIsOutrun(
             Kind kind, boolean isDirectory) {
         BackupRepository root = isDirectory ? site.backups : remote;
         BackgroundBackup production = start(production(root, kind), STORE);
@@ -101,13 +96,17 @@ class TakeoverTest {
                 start(kind.hasClusterInProduction() ? leading(root, new UUID(1, 1)) : root, STORE);
         run(200, production, drill);
         assertThat(production.status().problem()).isEmpty();
+        write(STORE, "outrun");
         stop(production);
-        run(600, drill);
+        run(200, drill);
 
-        assertThat(drill.status().hasBackup()).isFalse();
-        assertThat(drill.status().problem().orElseThrow()).contains("--backup-adopt");
-        assertThat(site.newestText(kind.hasClusterInProduction() ? root.shard(0) : root))
-                .isEqualTo("production");
+        // A recovered cluster may come from a replica that is behind, so it cannot be outrun.
+        assertThat(drill.status().hasBackup()).isEqualTo(kind == Kind.RECOVERED_CLUSTER);
+        if (kind != Kind.RECOVERED_CLUSTER) {
+            assertThat(drill.status().problem().orElseThrow()).contains("--backup-adopt");
+            assertThat(site.newestText(kind.hasClusterInProduction() ? root.shard(0) : root))
+                    .isEqualTo("outrun");
+        }
     }
 
     @ParameterizedTest
@@ -201,7 +200,6 @@ class TakeoverTest {
                         site.fs,
                         site.scheduler,
                         InstantSource.offset(site.clock, Duration.ofHours(hours)),
-                        new SplittableRandom(1),
                         new RepositorySite.Remote(bucket.client()));
         BackgroundBackup second = start(copy(other, Kind.RESTORED_STORE), COPY);
 
@@ -260,11 +258,13 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void restoredStore_afterLaterWritesOfItsOriginal_isAcceptedOnlyInItsPlace(boolean isDirectory) {
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void outrunCopy_isAcceptedOnlyAsARollbackInPlace(boolean isDirectory, boolean isRollback) {
         BackupRepository root = isDirectory ? site.backups : remote;
         BackgroundBackup production = start(production(root, Kind.RESTORED_STORE), STORE);
-        copy(root, Kind.RESTORED_STORE);
+        write(STORE, "mistake");
+        run(2, production);
+        root.restore(COPY, new RestorePoint.AtSequence(isRollback ? 1 : 2), NONE);
         write(STORE, "later");
         stop(production);
         site.delete(STORE);
@@ -272,20 +272,46 @@ class TakeoverTest {
         assertThat(start(root, COPY).status().problem().orElseThrow()).contains("has been in use");
         assertThatThrownBy(() -> root.create(COPY, NONE)).hasMessageContaining("has been in use");
         site.copy(COPY, STORE);
-        assertThat(start(root, STORE).status().hasBackup()).isTrue();
-        assertThat(site.newestText(root)).isEqualTo("production");
+        assertThat(start(root, STORE).status().hasBackup()).isEqualTo(isRollback);
+        assertThat(site.newestText(root)).isEqualTo(isRollback ? "production" : "later");
     }
 
     @Test
-    void restoredStore_besideAnOriginalWithNightlyBackups_isRefusedOnceThatIsWritten() {
-        site.put(STORE, "production");
-        remote.create(STORE, NONE);
-        copy(remote, Kind.RESTORED_STORE);
-        run(1);
-        write(STORE, "later");
+    void replacement_ofAStoreThatHasOnlyExpiredKeys_isAccepted() {
+        var upkeep = new Upkeep();
+        write(STORE, "production");
+        BackgroundBackup old = remote.unstarted(STORE, Policy.DEFAULT, upkeep);
+        run(1, old);
+        BackgroundBackup next = start(copy(remote, Kind.RESTORED_STORE), COPY);
+        write(COPY, "replacement");
+        for (int i = 0; i < 3; i++) {
+            site.expire(STORE, upkeep);
+            run(70, old, next);
+        }
+        old.finish();
+        run(160, next);
 
-        assertThat(start(remote, COPY).status().problem().orElseThrow())
-                .contains("has been in use");
+        assertThat(next.status().problem()).isEmpty();
+        assertThat(site.newestText(remote)).isEqualTo("replacement");
+    }
+
+    @Test
+    void copy_ofAProviderThatListsLocalTimes_waits() {
+        bucket.clock = site.clock;
+        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
+        copy(remote, Kind.RESTORED_STORE);
+        BackupStorage inNewYork =
+                new ForwardingStorage(bucket.client()) {
+                    @Override
+                    public Duration age(String name) throws IOException {
+                        return super.age(name).plusHours(5);
+                    }
+                };
+        BackgroundBackup drill = start(site.backups(inNewYork), COPY);
+        run(200, production, drill);
+
+        assertThat(drill.status().hasBackup()).isFalse();
+        assertThat(production.status().failures()).isZero();
     }
 
     @ParameterizedTest
@@ -363,32 +389,20 @@ class TakeoverTest {
     }
 
     @Test
-    void clonedDisk_withTheSameHostAndPath_isNoRestart() {
-        BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
-
-        BackgroundBackup clone = start(seeing("mount", "another disk", bucket.client()), STORE);
-        run(200, production, clone);
-
-        assertThat(clone.status().hasBackup()).isFalse();
-        assertThat(production.status().failures()).isZero();
-    }
-
-    @Test
     void shortRun_longAfterAKillAndAReboot_needsNoClockOfTheStorage() {
         start(production(remote, Kind.RESTORED_STORE), STORE);
         site.scheduler.advance(10 * MINUTE);
         write(STORE, "short run");
 
-        seeing("mount", "new", bucket.client()).unstarted(STORE, Policy.DEFAULT).finish();
+        remote.unstarted(STORE, Policy.DEFAULT).finish();
 
         assertThat(site.newestText(remote)).isEqualTo("short run");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"host", "mount"})
-    void rescheduledPod_afterAKill_beginsAlthoughAPruneRunsMeanwhile(String changed) {
+    @Test
+    void rescheduledPod_afterAKill_beginsAlthoughAPruneRunsMeanwhile() {
         start(production(remote, Kind.RESTORED_STORE), STORE);
-        BackgroundBackup next = start(seeing(changed, "new", bucket.client()), STORE);
+        BackgroundBackup next = start(site.backups("new", bucket.client()), STORE);
         run(20, next);
 
         remote.prune(30);
@@ -404,7 +418,7 @@ class TakeoverTest {
             int[] left = {request};
             BackupStorage flaky =
                     bucket.client(() -> left[0]-- == 0 ? Fault.THROTTLED : Fault.NONE);
-            BackgroundBackup moved = start(seeing("host", "pod " + request, flaky), STORE);
+            BackgroundBackup moved = start(site.backups("pod " + request, flaky), STORE);
             run(5, moved);
 
             assertThat(moved.status().hasBackup()).as("request %s", request).isTrue();
@@ -418,6 +432,7 @@ class TakeoverTest {
         BackgroundBackup production = start(production(remote, Kind.RESTORED_STORE), STORE);
         BackgroundBackup drill = start(copy(remote, Kind.RESTORED_STORE), COPY);
         write(COPY, "drill");
+        write(STORE, "outrun");
         run(300, production, drill);
         stop(production);
         stop(drill);
@@ -427,11 +442,11 @@ class TakeoverTest {
         run(200, production, drill);
 
         assertThat(drill.status().hasBackup()).isFalse();
-        assertThat(site.newestText(remote)).isEqualTo("production");
+        assertThat(site.newestText(remote)).isEqualTo("outrun");
     }
 
     @Test
-    void copy_withAShortRetention_expiresOneBackupOfAFullRepositoryAtMost() {
+    void copy_withAShortRetention_expiresNoBackupOfAFullRepository() {
         bucket.clock = site.clock;
         for (int i = 0; i < 5; i++) {
             try (LogKV store = site.open(STORE)) {
@@ -452,7 +467,7 @@ class TakeoverTest {
         run(200, drill, production);
 
         assertThat(drill.status().hasBackup()).isFalse();
-        assertThat(remote.list().backups().getFirst().number()).isLessThanOrEqualTo(2);
+        assertThat(remote.list().backups().getFirst().number()).isOne();
     }
 
     @Test
@@ -473,23 +488,6 @@ class TakeoverTest {
         assertThat(site.newestText(remote)).hasSize(1_000);
     }
 
-    /** Returns a repository whose file system has another answer to one method. */
-    private BackupRepository seeing(String method, String answer, BackupStorage storage) {
-        FileSystem other =
-                Interception.of(
-                        FileSystem.class,
-                        (ignored, called, arguments) ->
-                                called.getName().equals(method)
-                                        ? answer
-                                        : Interception.call(site.fs, called, arguments));
-        return new BackupRepository(
-                other,
-                site.scheduler,
-                site.clock,
-                new SplittableRandom(1),
-                new RepositorySite.Remote(storage));
-    }
-
     private BackupRepository production(BackupRepository root, Kind kind) {
         write(STORE, "production");
         site.scheduler.advance(1_000);
@@ -505,31 +503,11 @@ class TakeoverTest {
         }
         return switch (kind) {
             case RESTORED_STORE -> root;
-            case COPIED_FILES -> onAnotherMachine(root);
+            case COPIED_FILES ->
+                    site.backups("other", root == site.backups ? null : bucket.client());
             case RECOVERED_CLUSTER -> leading(root, new UUID(1, 2));
             default -> leading(root, new UUID(2, 2));
         };
-    }
-
-    /** Returns the repository as a machine sees it that lacks production's directory. */
-    private BackupRepository onAnotherMachine(BackupRepository root) {
-        FileSystem other =
-                Interception.of(
-                        FileSystem.class,
-                        (ignored, method, arguments) -> {
-                            if (arguments != null && List.of(arguments).contains(STORE)) {
-                                throw new NoSuchFileException(STORE.toString());
-                            }
-                            return Interception.call(site.fs, method, arguments);
-                        });
-        return root == site.backups
-                ? site.backups(other)
-                : new BackupRepository(
-                        other,
-                        site.scheduler,
-                        site.clock,
-                        new SplittableRandom(1),
-                        new RepositorySite.Remote(bucket.client()));
     }
 
     private BackupRepository leading(BackupRepository root, UUID cluster) {
@@ -555,15 +533,7 @@ class TakeoverTest {
         backup.finish();
     }
 
-    /** Runs backups side by side, each with its own pauses. */
     private void run(int seconds, BackgroundBackup... backups) {
-        for (int i = 0; i < seconds; i++) {
-            for (BackgroundBackup backup : backups) {
-                if (dueMillis.getOrDefault(backup, 0L) <= site.scheduler.millis()) {
-                    dueMillis.put(backup, site.scheduler.millis() + backup.cycle());
-                }
-            }
-            site.scheduler.advance(1_000);
-        }
+        site.runTogether(seconds, backups);
     }
 }

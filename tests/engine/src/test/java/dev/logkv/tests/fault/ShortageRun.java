@@ -104,7 +104,6 @@ public final class ShortageRun {
                         fs,
                         store.scheduler(),
                         clock,
-                        random.split(),
                         new RepositorySite.Local(Path.of("/backups")));
         this.backup = repository.unstarted(SimulatedStore.PATH, ContinuousBackup.Policy.DEFAULT);
         states.add(new TreeMap<>());

@@ -229,7 +229,6 @@ final class YearBackups {
                         files,
                         new SimulatedScheduler(1, site.clock),
                         site.clock,
-                        site.random.split(),
                         new RepositorySite.Local(BACKUPS));
     }
 }

@@ -116,7 +116,6 @@ final class YearBucket {
                         files,
                         new SimulatedScheduler(1, site.clock),
                         site.clock,
-                        site.random.split(),
                         new RepositorySite.Remote(storage));
         return isEncrypted ? plain.encrypted(new TinkCipher(List.of(new byte[32]))) : plain;
     }

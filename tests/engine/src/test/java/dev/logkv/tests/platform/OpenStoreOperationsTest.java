@@ -89,7 +89,7 @@ class OpenStoreOperationsTest {
             for (Path file : FlatDirectories.files(temp.resolve("backups"))) {
                 if (file.toString().endsWith(".table") || file.toString().endsWith(".log")) {
                     byte[] bytes = Files.readAllBytes(file);
-                    bytes[100] ^= 1;
+                    bytes[bytes.length / 2] ^= 1;
                     Files.write(file, bytes);
                 }
             }

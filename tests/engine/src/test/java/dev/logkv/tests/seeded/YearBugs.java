@@ -43,8 +43,8 @@ final class YearBugs {
                 bug(
                         "a staging copy passes for production",
                         "backup/repository/Ownership.java",
-                        "series.location().isSamePlace(store.location)",
-                        "true"),
+                        "isCopy || contents",
+                        "contents"),
                 bug(
                         "forced backups push out scheduled ones",
                         "backup/writer/RetentionRule.java",

@@ -133,6 +133,14 @@ public final class SimulatedFileSystem implements FileSystem, AutoCloseable {
         return directories.containsKey(path.normalize());
     }
 
+    @Override
+    public synchronized List<String> subdirectories(Path path) {
+        return directories.keySet().stream()
+                .filter(each -> path.normalize().equals(each.getParent()))
+                .map(each -> String.valueOf(each.getFileName()))
+                .toList();
+    }
+
     /**
      * Declares that one thread does all work from now on, including the engine's, so that mappings
      * can use confined arenas. Closing a shared arena requires a handshake with every JVM thread,

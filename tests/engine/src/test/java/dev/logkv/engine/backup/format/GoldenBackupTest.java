@@ -1,9 +1,12 @@
 package dev.logkv.engine.backup.format;
 
+import dev.logkv.engine.backup.format.Roster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.logkv.LogKVException;
+import dev.logkv.engine.backup.format.Roster.Member;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.base.entry.BucketKey;
 import dev.logkv.engine.base.entry.SegmentId;
 import dev.logkv.engine.base.entry.ValueReference;
@@ -51,7 +54,8 @@ class GoldenBackupTest {
                         true,
                         new Lineage.Fork(4, MILLIS - 1, true),
                         3,
-                        true);
+                        true,
+                        format > 3);
         LogAnchor second = new LogAnchor(2, 1_001, 65_000, 1, 65_000, 0x12345678);
         LogAnchor third = new LogAnchor(3, 1_501, 95_000, 2, 30_000, 0x9abcdef0);
         TableProperties properties =
@@ -89,7 +93,7 @@ class GoldenBackupTest {
                                 "000000000012-40000-0a0b0c0d.table",
                                 40_000,
                                 0x0a0b0c0d,
-                                chunks(format, 10_000)),
+                                chunks(format, 10_000, false)),
                         new StoredFile("000000000011-9000-f1f2f3f4.values", 9_000, 0xf1f2f3f4)),
                 List.of(
                         new StoredPart(
@@ -104,7 +108,7 @@ class GoldenBackupTest {
                                         "000000000003-2.log",
                                         5_000,
                                         0x33333333,
-                                        chunks(format, 96)),
+                                        chunks(format, 96, format > 3)),
                                 third,
                                 MILLIS + 30_000,
                                 0x44444444,
@@ -115,22 +119,42 @@ class GoldenBackupTest {
                 format == 1 ? List.of(LostFeeds.ANY) : List.of("audit", "search"));
     }
 
-    private static List<Chunk> chunks(int format, int split) {
+    private static List<Chunk> chunks(int format, int split, boolean isPacked) {
         return format < 3
                 ? List.of()
                 : List.of(
                         new Chunk(0, split, new UUID(1, -2), 0),
-                        new Chunk(split, 30_000, new UUID(-3, 4), 7));
+                        new Chunk(split, 30_000, new UUID(-3, 4), 7, isPacked));
     }
 
     private static byte[] sampleHead() {
+        var cluster = new Head.Owner(new UUID(5, 6), new UUID(10, 11));
+        var store = new Head.Owner(new UUID(12, 13), new UUID(14, 15));
         return new Head(
-                        true,
+                        Head.Use.BRIEF,
                         7,
-                        new Head.Owner(new UUID(10, 11), new UUID(12, 13)),
+                        new Roster(
+                                List.of(
+                                        new Member(
+                                                1,
+                                                store,
+                                                -16,
+                                                Standing.BEHIND,
+                                                -1,
+                                                Roster.NO_PERIOD),
+                                        new Member(
+                                                2,
+                                                cluster,
+                                                0,
+                                                Standing.CURRENT,
+                                                1_599,
+                                                86_400_000)),
+                                List.of(new Head.Owner(new UUID(18, 19), new UUID(20, 21))),
+                                -17),
                         List.of(new Leader(new UUID(5, 6), 2, 9, 100, 200)),
                         new TreeMap<>(Map.of(5L, new Chunk(0, 900, new UUID(7, 8), 6))),
-                        BackupFormat.growthBytes(sample(3)))
+                        5,
+                        BackupFormat.growthBytes(sample(4)))
                 .toBytes(12, new UUID(1, 2));
     }
 
@@ -149,19 +173,19 @@ class GoldenBackupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void write_theSameBackup_givesTheSameBytes(int format) {
         assertThat(BackupFormat.toBytes(sample(format))).isEqualTo(golden(format));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void read_goldenFile_isTheBackup(int format) {
         assertThat(BackupFormat.read(golden(format), 5)).isEqualTo(sample(format));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2, 3, 4})
     void read_anyBitFlipped_isRefused(int format) {
         byte[] bytes = golden(format);
         for (int at = 0; at < bytes.length; at++) {
@@ -192,13 +216,29 @@ class GoldenBackupTest {
     }
 
     @Test
-    void head_hasTheGoldenBytes_andNoticesEveryFlippedBit() {
-        byte[] bytes = golden("backup-head-v1.bin");
+    void head_hasTheGoldenBytes() {
+
+        byte[] bytes = golden("backup-head-v2.bin");
+
+        assertThat(sampleHead())
+                .isEqualTo(bytes)
+                .isEqualTo(Head.read(bytes, 12).toBytes(12, new UUID(1, 2)));
+        assertThat(sample(4).parts().getLast().file().objects())
+                .contains("000000000003-96-fffffffffffffffd0000000000000004-7-30000.log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void head_ofEachVersion_isRead_andNoticesEveryFlippedBit(int version) {
+        byte[] bytes = golden("backup-head-v" + version + ".bin");
         Head head = Head.read(bytes, 12);
 
-        assertThat(sampleHead()).isEqualTo(bytes).isEqualTo(head.toBytes(12, new UUID(1, 2)));
-        assertThat(BackupFormat.withGrowth(sample(3).with(List.of(), 0, List.of()), head.growth()))
-                .isEqualTo(sample(3));
+        assertThat(head.node(new UUID(5, 6))).isEqualTo(new UUID(10, 11));
+        assertThat(head.growing()).isEqualTo(5);
+        assertThat(
+                        BackupFormat.withGrowth(
+                                sample(2 + version).with(List.of(), 0, List.of()), head.growth()))
+                .isEqualTo(sample(2 + version));
         assertThat(head.backups().get(5L).name(sample(3).name()))
                 .isEqualTo("000000000005-0-00000000000000070000000000000008-6.backup");
         for (int at = 0; at < bytes.length; at++) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.LogKV;
 import dev.logkv.engine.backup.format.BackupFormat;
 import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.PackedChunks;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
@@ -100,7 +101,8 @@ class UnchunkedFilesTest {
                         .filter(name -> name.equals(chunk) || Head.isName(name))
                         .toList());
         for (StoredFile file : backup.references().toList()) {
-            byte[] content = objects.get(file.objects().getFirst());
+            String name = file.objects().getFirst();
+            byte[] content = PackedChunks.unpack(name, objects.get(name));
             files.put(file.name(), content);
             storage.put(file.name(), content);
             storage.delete(file.objects());
