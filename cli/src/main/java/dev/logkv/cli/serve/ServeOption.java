@@ -121,7 +121,7 @@ enum ServeOption {
             "If a server or a new cluster has no data, first restore the newest backup of --backup, if there is one. Without this, it refuses to start beside backups."),
     BACKUP_ADOPT(
             toggle().needs(BACKUP),
-            "Take the repository over although another copy or cluster is using it, or has newer backups there. Give it for one start only."),
+            "Declare this store or cluster the right one, although another is using the repository or has other writes there. The others are refused from then on. Give it for one start only."),
     JSON_TYPE(
             onByDefault().sets(() -> ServerOptions.Builder::jsonType),
             "Accept the JSON and search commands, such as JSON.SET and FT.SEARCH. After the first document or index they are always on. Default: yes."),

@@ -1,5 +1,6 @@
 package dev.logkv.cli.backup;
 
+import dev.logkv.LogKV;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,7 +166,7 @@ class BackupTest {
     }
 
     @Test
-    void backup_ofACopy_isRefusedOrKeptApart_untilItAdopts() {
+    void backup_ofACopy_isRefusedOrDisputed_untilItAdopts() {
         Path store = store();
         Path backups = temp.resolve("backups");
         Path copy = temp.resolve("copy");
@@ -174,9 +175,17 @@ class BackupTest {
         ok("checkpoint", store, copy);
         assertFails(2, "--adopt", "backup", copy, backups);
         ok("restore", backups, restored);
-        assertThat(ok("backup", restored, backups, "--keep", 1).err()).contains("2 copies");
+        for (Path each : List.of(restored, store)) {
+            try (LogKV db = LogKV.open(each)) {
+                db.put(new byte[] {1}, new byte[0]);
+            }
+            ok("backup", each, backups);
+        }
+        assertThat(ok("backups", backups).err()).contains("2 copies");
+        assertFails(2, "have diverged", "restore", backups, temp.resolve("chosen"));
+        ok("restore", backups, temp.resolve("chosen"), "--line", 2);
         assertThat(ok("backup", copy, backups, "--keep", 1, "--adopt").out())
-                .contains("deleted 2 older backups");
+                .contains("deleted 3 older backups");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.logkv.cli.backup;
 
+import dev.logkv.engine.tool.ServerBackups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -161,6 +162,7 @@ class ClusterRestoreTest {
         backUp(1, 1, 8_192, 16_383);
         Files.writeString(keys, "2".repeat(64) + "\n" + "1".repeat(64));
         backUp(root.resolve("successor"), 2, 0, 0, 16_383);
+        ServerBackups.settle(keyed.apply(Backup.in(backups)), new UUID(0, 2));
         keyed.apply(Backup.in(backups)).shard(0).prune(1);
         Files.writeString(keys, "2".repeat(64));
 
