@@ -33,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
             "With --verify, every file that the backups need is read and checked"
                     + " against its checksum. If a file is corrupt or missing, the exit code is"
                     + " 3, and the last line lists the backups that can still be restored. If"
-                    + " there is no backup, the exit code is 2."
+                    + " there is no backup, or copies have diverged, the exit code is 2."
         },
         footer = {
             "",
@@ -159,7 +159,8 @@ public final class BackupsCommand implements Callable<Integer> {
         out.flush();
         BackupText.warning(listing).ifPresent(context.streams()::say);
         boolean isSound = verified == null ? listing.damaged().isEmpty() : verified.isSound();
-        return isSound ? ExitCodes.OK : ExitCodes.DAMAGE;
+        boolean isDisputed = verify && BackupText.warning(listing).isPresent();
+        return !isSound ? ExitCodes.DAMAGE : isDisputed ? ExitCodes.USAGE : ExitCodes.OK;
     }
 
     private void print(Backup.Listing listing, Backup.@Nullable Verified verified, Output out) {

@@ -1,10 +1,10 @@
 package dev.logkv.cli.backup;
 
-import dev.logkv.LogKV;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.Backup;
+import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.cli.BitFlips;
 import dev.logkv.cli.Cli;
@@ -182,6 +182,7 @@ class BackupTest {
             ok("backup", each, backups);
         }
         assertThat(ok("backups", backups).err()).contains("2 copies");
+        assertThat(Cli.run("backups", backups, "--verify").exitCode()).isEqualTo(2);
         assertFails(2, "have diverged", "restore", backups, temp.resolve("chosen"));
         ok("restore", backups, temp.resolve("chosen"), "--line", 2);
         assertThat(ok("backup", copy, backups, "--keep", 1, "--adopt").out())

@@ -1,6 +1,5 @@
 package dev.logkv.cli.backup;
 
-import dev.logkv.engine.tool.ServerBackups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import dev.logkv.cli.command.NodeLayout;
 import dev.logkv.engine.backup.BackupAccess;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.serving.Leader;
+import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.ClusterBackups;
 import dev.logkv.server.ClusterBackups.StaleSlots;
 import dev.logkv.server.spi.ReplicaReader;

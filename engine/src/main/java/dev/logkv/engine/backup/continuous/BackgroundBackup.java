@@ -56,6 +56,9 @@ public final class BackgroundBackup implements ContinuousBackup {
      */
     private static final int QUIET_WAITS_MAX = 5;
 
+    /** How long a store without new writes leaves the repository unread. */
+    private static final long IDLE_MILLIS = 30_000;
+
     /** How often a backup that closes waits for its turn. */
     private static final int LAST_WAITS_MAX = 8;
 
@@ -115,6 +118,10 @@ public final class BackgroundBackup implements ContinuousBackup {
     private Waiting.@Nullable For awaited;
 
     private int waits;
+
+    /** When a store that awaits writes reads the repository again, by the scheduler's clock. */
+    private long idleEndMillis = Long.MIN_VALUE;
+
     private boolean hasTried;
 
     /** Whether the store's hold was a marker, and the backup has not begun yet. */
@@ -183,6 +190,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** Runs the last cycle, and releases the repository. */
     public void finish() {
         stopping.complete(true);
+        takeover.noteClosing();
         for (int i = 0; !isAbandoned && i <= LAST_WAITS_MAX; i++) {
             boolean wasWriter = follower != null;
             long pause = cycle(true);
@@ -213,6 +221,11 @@ public final class BackgroundBackup implements ContinuousBackup {
                 describe(failure);
             }
             closeUnclosed();
+            if (!isLast && began < idleEndMillis && !takeover.hasNewWrites()) {
+                earlierReach = new BackupFollower.Reach(takeover.sequence(), clock.millis());
+                return Waiting.POLL_MILLIS;
+            }
+            idleEndMillis = Long.MIN_VALUE;
             BackupFollower current = isPaused(isLast) ? null : copy();
             pauseMillis = 0;
             if (current == null) {
@@ -234,6 +247,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             awaited = waiting.event;
             if (awaited == Waiting.For.WRITES) {
                 earlierReach = new BackupFollower.Reach(takeover.sequence(), clock.millis());
+                idleEndMillis = began + IDLE_MILLIS;
                 succeed();
             } else if (awaited == Waiting.For.FIRST_SHARD
                     ? isLast || waits >= QUIET_WAITS_MAX
@@ -267,8 +281,15 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** Notes that the repository has the store's writes. Only a dispute is then a problem. */
     private void succeed() {
         String dispute = takeover.dispute();
+        // The text has the times of the last writes, so log it only when its kind changes.
+        boolean isInDispute =
+                dispute != null
+                        && problem != null
+                        && problem.contains(dispute.substring(0, dispute.indexOf(',')));
         if (dispute != null) {
-            describe(new IllegalArgumentException(dispute));
+            tell(
+                    "the backup to %s needs attention: %s".formatted(places.site().text(), dispute),
+                    !isInDispute);
         } else if (problem != null) {
             problem = null;
             SystemLog.logNow(Level.INFO, "the backup to " + places.site().text() + " works again");
@@ -448,7 +469,11 @@ public final class BackgroundBackup implements ContinuousBackup {
                 places.role() != null
                         && stopping.isDone()
                         && cause instanceof LogKVException.Locked;
-        if (!text.equals(problem) && !isHandover) {
+        tell(text, !isHandover);
+    }
+
+    private void tell(String text, boolean isLogged) {
+        if (isLogged && !text.equals(problem)) {
             SystemLog.logNow(Level.WARNING, text);
         }
         problem = text;

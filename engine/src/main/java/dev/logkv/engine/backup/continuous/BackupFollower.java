@@ -623,6 +623,7 @@ public final class BackupFollower implements AutoCloseable {
         return (reach != null || previous.isExtra())
                 && (contents.isDisputed() || previous.number() + 1 == contents.nextNumber())
                 && its.series() == own.series()
+                && its.isCurrent() == own.isCurrent()
                 && its.fork().equals(own.fork())
                 && its.location().equals(own.location());
     }

@@ -94,7 +94,7 @@ public final class Reports {
 
     /** Describes a dispute between members, and how to settle it. */
     public static String dispute(RepositoryListing contents, List<Member> parties) {
-        return "the backups have diverged, because clients have written to several copies of the store: %s. Restore one with --line (Backup.inLine). To keep one and refuse the others, run 'logkv backup DIR REPOSITORY --adopt' (Backup.adopting) on its directory, or on that of a node"
+        return "the backups have diverged, because clients have written to several copies of the store: %s. Each is still backed up, but a restore needs --line (Backup.inLine). To keep one and refuse the others, run 'logkv backup DIR REPOSITORY --adopt' (Backup.adopting) with the directory of its store or of any of its nodes; it may keep running"
                 .formatted(
                         parties.stream()
                                 .map(member -> text(contents, member))
@@ -105,7 +105,7 @@ public final class Reports {
     public static String text(RepositoryListing contents, Member member) {
         return contents.tip(member)
                 .map(last ->
-                        "timeline %s, from %s, last written at %s"
+                        "timeline %s, from %s, last backed-up write at %s"
                                 .formatted(
                                         contents.timeline(last).line(),
                                         last.lineage().location().text(),

@@ -154,7 +154,11 @@ public record RepositoryListing(
         return roster.in(Standing.CURRENT).stream()
                 .flatMap(member -> tip(member).stream())
                 .max(Comparator.comparingLong(StoredBackup::number))
-                .or(() -> backups.reversed().stream().filter(_ -> !isDisputed()).findFirst());
+                .or(() ->
+                        backups.reversed().stream()
+                                .findFirst()
+                                .filter(last ->
+                                        !isDisputed() && !roster.refused().contains(last.owner())));
     }
 
     public boolean isDisputed() {

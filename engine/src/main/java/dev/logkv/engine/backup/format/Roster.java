@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -118,16 +119,22 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
         return new Roster(members.stream().map(change).toList(), refused, stamp);
     }
 
-    /** Adds or replaces a member. Beyond the limit, the one that has been away longest leaves. */
+    /** At the limit, drops the member with the fewest backups, unless it is in a dispute. */
+    public Roster withRoomFor(Member claimant, ToIntFunction<Member> backups) {
+        List<Member> all = new ArrayList<>(members);
+        if (all.size() >= MEMBERS_MAX && member(claimant.series).isEmpty()) {
+            members.subList(0, MEMBERS_MAX - 1).stream()
+                    .filter(member -> member.standing != Standing.DIVERGED)
+                    .min(Comparator.comparingInt(backups))
+                    .ifPresent(all::remove);
+        }
+        return new Roster(all, refused, stamp);
+    }
+
+    /** Adds or replaces a member, as the last one. */
     public Roster claimedBy(Member claimant) {
         List<Member> all = new ArrayList<>(members);
         all.removeIf(member -> member.series == claimant.series);
-        if (all.size() >= MEMBERS_MAX) {
-            all.stream()
-                    .filter(member -> member.standing != Standing.DIVERGED)
-                    .findFirst()
-                    .ifPresent(all::remove);
-        }
         all.add(claimant);
         return new Roster(all, refused, stamp);
     }

@@ -40,6 +40,8 @@ public record Ownership(
         long clientSequence,
         Map<Long, Continuity> continuity) {
 
+    static final String ADOPTED = "has adopted it";
+
     private static final long GRACE_MILLIS = Duration.ofDays(7).toMillis();
 
     /**
@@ -81,6 +83,13 @@ public record Ownership(
     private Optional<Member> parent() {
         return continued()
                 .or(() -> withTip(this::isNextCheckpoint))
+                .or(() ->
+                        withTip(last ->
+                                isRepairOf(last)
+                                        && last.lineage()
+                                                .location()
+                                                .host()
+                                                .equals(location.host())))
                 .or(() -> withTip(this::isRepairOf));
     }
 
@@ -115,13 +124,9 @@ public record Ownership(
     }
 
     private boolean isRepairOf(StoredBackup last) {
-        return hasPathOf(last)
+        return last.lineage().location().path().equals(location.path())
                 && StoreIds.isRepaired(id.storeId())
                 && contents.backups().stream().noneMatch(any -> any.storeId().equals(id.storeId()));
-    }
-
-    private boolean hasPathOf(StoredBackup backup) {
-        return backup.lineage().location().path().equals(location.path());
     }
 
     private Member inPlaceOf(Member member) {
@@ -148,24 +153,26 @@ public record Ownership(
      */
     Member newcomer(boolean isScheduled, Predicate<StoredBackup> hasItsStore) {
         Optional<Member> parent = parent();
-        boolean isInPlace = members().anyMatch(member -> member.place() == location.hash());
+        List<Member> here = members().filter(member -> member.place() == location.hash()).toList();
+        boolean replacesCurrent = here.stream().anyMatch(Member::isCurrent);
         boolean isCopy =
-                !isInPlace
+                here.isEmpty()
                         && (!isRestored() || hasBackups())
                         && contents.current()
                                 .filter(last -> !isNextCheckpoint(last))
                                 .filter(hasItsStore)
                                 .isPresent();
-        if (isCopy || contents.roster().refused().contains(id)) {
-            throw refusal();
+        if (contents.roster().refused().contains(id)) {
+            throw refusal(ADOPTED);
+        } else if (isCopy) {
+            throw refusal("still exists on this machine");
         } else if (parent.isPresent()) {
             return next(id).upTo(inPlaceOf(parent.orElseThrow()).sequence());
         } else if (contents.backups().isEmpty()) {
             return next(id);
         } else if (isRestored() && !hasBackups()) {
             boolean isRollback = StoreIds.isRollback(id.branch());
-            if (isRestoredAt(contents.roster().stamp())
-                    || (isRollback && withTip(this::hasPathOf).isPresent())) {
+            if (isRestoredAt(contents.roster().stamp()) || (isRollback && replacesCurrent)) {
                 boolean isUnwritten =
                         !isRollback
                                 && StoreIds.isRestoredTo(id.branch(), clientSequence)
@@ -174,8 +181,9 @@ public record Ownership(
                                         .isPresent();
                 return next(id).upTo(isUnwritten ? clientSequence : -1);
             }
-        } else if (isInPlace && isScheduled) {
-            return next(id); // older files were put back, as a rollback
+        } else if (!here.isEmpty() && isScheduled) {
+            // Older files were put back, which undoes only the writes that were made here.
+            return next(id).as(replacesCurrent ? Standing.CURRENT : Standing.BEHIND);
         } else if ((!hasBackups() && (isScheduled || isOriginal()))
                 || members()
                         .anyMatch(member ->
@@ -232,6 +240,7 @@ public record Ownership(
      */
     Roster claimedBy(Member claimant) {
         return contents.roster()
+                .withRoomFor(claimant, member -> contents.of(member.series()).size())
                 .map(member -> {
                     List<StoredBackup> backups = contents.of(member.series());
                     if (member.keptMillis() != Roster.NO_PERIOD
@@ -312,9 +321,13 @@ public record Ownership(
     }
 
     IllegalArgumentException refusal() {
+        return refusal("has been in use since this copy was made");
+    }
+
+    IllegalArgumentException refusal(String reason) {
         return new IllegalArgumentException(
-                "%s belongs to another store or cluster, which still exists, has been in use since this copy was made, or has replaced it. Give this copy a repository of its own, or none. If it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java)"
-                        .formatted(repository));
+                "%s belongs to another store or cluster, which %s. Give this copy a repository of its own, or none. If it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java)"
+                        .formatted(repository, reason));
     }
 
     Continuity continuityOf(Member member) {

@@ -85,6 +85,28 @@ final class ShardClaim {
                 });
     }
 
+    /**
+     * Adds the clusters that have succeeded this one in shard 0, but have yet to claim this shard.
+     * They then fall behind if this cluster is written to first.
+     */
+    Ownership withSuccessors(Ownership facts) {
+        long own =
+                first.roster()
+                        .member(identity.cluster())
+                        .map(Member::series)
+                        .orElse(Long.MAX_VALUE);
+        for (Member later : first.roster().members()) {
+            Roster roster = facts.contents().roster();
+            if (later.series() > own
+                    && !first.founder().equals(Optional.of(later))
+                    && roster.member(identity.cluster()).isPresent()
+                    && roster.member(later.id().storeId()).isEmpty()) {
+                facts = facts.with(roster.claimedBy(facts.next(later.id())));
+            }
+        }
+        return facts;
+    }
+
     private boolean follows() throws IOException {
         if (first.roster().isKnown()) {
             return first.roster().member(identity.cluster()).isPresent();
@@ -119,7 +141,7 @@ final class ShardClaim {
                         || !(isRecovered
                                 || facts.isCurrent(
                                         ClusterChoice.laterStamps(root.laterRosters()))))) {
-            throw facts.refusal();
+            throw wasReplaced ? facts.refusal(Ownership.ADOPTED) : facts.refusal();
         }
         return facts.next(id);
     }

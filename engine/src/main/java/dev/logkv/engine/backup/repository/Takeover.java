@@ -51,6 +51,7 @@ public final class Takeover {
 
     private Predecessor predecessor;
     private boolean hasClaimed;
+    private boolean isClosing;
 
     /** The member that the store was last found to be. */
     private @Nullable Member own;
@@ -93,6 +94,18 @@ public final class Takeover {
         return dispute;
     }
 
+    /** Notes that the next attempts are the last ones of this run. */
+    public void noteClosing() {
+        isClosing = true;
+    }
+
+    /** Returns whether clients may have written since the last attempt. It reads only the store. */
+    public boolean hasNewWrites() throws IOException {
+        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
+            return upkeep.lastOfClients(state.nextSequence() - 1) > sequence();
+        }
+    }
+
     public void noteFailure() {
         predecessor.noteFailure();
     }
@@ -101,6 +114,11 @@ public final class Takeover {
      * Opens the repository like {@link RepositoryPaths#openLocked}, or asks its holder for a turn.
      */
     public Repository open(Consumer<Directory> owner) throws IOException {
+        if (dispute != null && places.site() instanceof RepositorySite.Local && mode != Mode.ONCE) {
+            try (Repository unlocked = attach(places.open())) { // an idle store needs no lock
+                var _ = prepare(unlocked).apply(unlocked.head());
+            }
+        }
         try {
             return attach(places.openLocked(owner));
         } catch (LogKVException.Locked running) {
@@ -175,6 +193,7 @@ public final class Takeover {
             boolean adopts,
             Head found)
             throws IOException {
+        facts = shard == null ? facts : shard.withSuccessors(facts);
         Roster roster = facts.contents().roster();
         Member known = (shard == null ? facts.known() : shard.known(found, facts)).orElse(null);
         Member member;
@@ -214,11 +233,22 @@ public final class Takeover {
         if (known == null
                 && !adopts
                 && (shard == null || (shard.decides() && !shard.isFounding()))) {
-            if (mode == Mode.CONTINUOUS || roster.holder().filter(facts::isAliasOf).isEmpty()) {
+            // A job in another container backs up the very store that a server has open.
+            boolean isAlias =
+                    mode != Mode.CONTINUOUS && roster.holder().filter(facts::isAliasOf).isPresent();
+            if (!isAlias && (!hasClaimed || repository.isHeld())) {
                 outwait(repository, facts);
             }
         } else if (known != null && !adopts) {
-            awaitTurn(repository, found, member, isRival, hasWrites || mode == Mode.ONCE);
+            // The next run could not tell the upkeep of this one from writes of clients.
+            boolean hasUpkeep =
+                    isClosing && member.sequence() >= 0 && facts.sequence() > member.sequence();
+            awaitTurn(
+                    repository,
+                    found,
+                    member,
+                    isRival,
+                    hasWrites || hasUpkeep || mode == Mode.ONCE);
         }
         boolean isBrief =
                 mode == Mode.ONCE
@@ -287,7 +317,7 @@ public final class Takeover {
     private static String describe(RepositoryListing contents) {
         return contents.isDisputed()
                 ? Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))
-                : "this store has been replaced, and lacks later writes: %s. Stop it, or if it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java)"
+                : "this store has been replaced, and lacks the writes of %s. Its own new writes are still backed up, and start a dispute. If it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java); otherwise stop it"
                         .formatted(
                                 contents.roster().in(Standing.CURRENT).reversed().stream()
                                         .map(member -> Reports.text(contents, member))

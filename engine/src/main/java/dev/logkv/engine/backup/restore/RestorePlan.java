@@ -102,7 +102,10 @@ record RestorePlan(
         }
         return chosen.orElseThrow(() ->
                 new IllegalArgumentException(
-                        Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))));
+                        contents.isDisputed()
+                                ? Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))
+                                : "the store that has adopted the repository has no backup yet; wait for it, or "
+                                        + CHOOSE_LINE));
     }
 
     private static StoredBackup numbered(RepositoryListing contents, long number) {

@@ -80,7 +80,7 @@ class BackupRetentionTest {
         assertThat(site.newestText()).isEqualTo("staging");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> site.create(STORE))
-                .withMessageContaining("has replaced it");
+                .withMessageContaining("has adopted it");
     }
 
     @Test
@@ -221,7 +221,7 @@ class BackupRetentionTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> site.text(moment, RestorePoint.ANY_LINE))
                     .withMessageContainingAll(
-                            "timeline 1, from /store, last written at",
+                            "timeline 1, from /store, last backed-up write at",
                             "timeline 2, from /copy",
                             "--line",
                             "--adopt");

@@ -16,6 +16,7 @@ import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.serving.Leader;
 import dev.logkv.engine.serving.Upkeep;
+import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.tests.support.QuietLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ class DisputeTest {
         write(COPY, "refused");
         site.runTogether(10, production, drill);
         assertThat(production.status().problem()).isEmpty();
-        assertThat(drill.status().problem().orElseThrow()).contains("has replaced it");
+        assertThat(drill.status().problem().orElseThrow()).contains("has adopted it");
         assertThat(site.newestText(root)).isEqualTo("settled");
     }
 
@@ -117,7 +118,49 @@ class DisputeTest {
         assertThat(replacement.status().failures()).isZero();
         assertThat(stale.status().problem().orElseThrow())
                 .contains("has been replaced", "timeline 2");
+
+        stop(replacement);
+        stop(stale);
+        assertThat(start(root, STORE).status().problem().orElseThrow())
+                .contains("has been replaced");
         assertThat(site.newestText(root)).isEqualTo("replacement");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacedOriginal_thatIsRevertedOrRepaired_undoesNoWriteOfItsReplacement(
+            boolean isRepaired) {
+        Path snapshot = Path.of("/snapshot");
+        write(STORE, "early");
+        site.copy(STORE, snapshot);
+        stop(takeOver(new Upkeep()));
+        write(COPY, "replacement");
+        root.create(COPY, NONE);
+        if (isRepaired) {
+            SimulatedAdmin.of(site.fs).repairInPlace(STORE, NONE);
+        } else {
+            site.copy(snapshot, STORE);
+        }
+        root.create(STORE, NONE);
+
+        assertThatThrownBy(() -> site.newestText(root)).hasMessageContaining("have diverged");
+    }
+
+    @Test
+    void original_thatReturnsAfterManyShortLivedCopies_isBackedUp() {
+        write(STORE, "first");
+        stop(start(root, STORE));
+        stop(takeOver(new Upkeep()));
+        for (int i = 0; i < 35; i++) {
+            site.delete(COPY);
+            root.restore(COPY, new RestorePoint.Newest(), NONE);
+            write(COPY, "run " + i);
+            stop(start(root, COPY));
+        }
+        write(STORE, "order");
+        stop(start(root, STORE));
+
+        assertThat(site.text(root, new RestorePoint.Newest(), 1)).isEqualTo("order");
     }
 
     @ParameterizedTest
@@ -176,8 +219,9 @@ class DisputeTest {
         assertThat(site.text(root, new RestorePoint.Newest(), 2)).isGreaterThanOrEqualTo("copy 5");
     }
 
-    @Test
-    void clusters_thatWriteToDifferentShards_areInDispute() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clusters_thatWriteToDifferentShards_areInDispute(boolean isClaimLate) {
         Path second = Path.of("/second");
         Path secondCopy = Path.of("/second-copy");
         write(STORE, "production 0");
@@ -188,10 +232,13 @@ class DisputeTest {
         root.ofOneCluster(0).shard(1).restore(secondCopy, new RestorePoint.Newest(), NONE);
         write(COPY, "drill 0");
         stop(start(leading(DRILL, 0), COPY));
-        stop(start(leading(DRILL, 1), secondCopy));
+        if (!isClaimLate) {
+            stop(start(leading(DRILL, 1), secondCopy));
+        }
         assertThat(site.newestText(root.ofOneCluster(0).shard(0))).isEqualTo("drill 0");
         write(second, "order");
         stop(start(leading(PRODUCTION, 1), second));
+        stop(start(leading(DRILL, 1), secondCopy));
 
         assertThatThrownBy(() -> root.ofOneCluster(0))
                 .hasMessageContainingAll("have diverged", "timeline 1", "timeline 2");
@@ -201,7 +248,7 @@ class DisputeTest {
         root.settle(PRODUCTION);
         assertThat(site.newestText(root.ofOneCluster(0).shard(0))).isEqualTo("production 0");
         assertThat(start(leading(DRILL, 0), COPY).status().problem().orElseThrow())
-                .contains("has replaced it");
+                .contains("has adopted it");
         assertThat(start(leading(PRODUCTION, 0), STORE).status().problem()).isEmpty();
     }
 
@@ -244,7 +291,7 @@ class DisputeTest {
         } else {
             root.settle(DRILL);
         }
-        site.runTogether(20, store, cluster);
+        site.runTogether(40, store, cluster);
         assertThat(root.isFounderKept()).isEqualTo(keepsStore);
         assertThat(store.status().problem().isEmpty()).isEqualTo(keepsStore);
         assertThat(cluster.status().problem().isEmpty()).isNotEqualTo(keepsStore);

@@ -43,8 +43,8 @@ final class YearBugs {
                 bug(
                         "a staging copy passes for production",
                         "backup/repository/Ownership.java",
-                        "isCopy || contents",
-                        "contents"),
+                        "else if (isCopy)",
+                        "else if (false)"),
                 bug(
                         "forced backups push out scheduled ones",
                         "backup/writer/RetentionRule.java",
