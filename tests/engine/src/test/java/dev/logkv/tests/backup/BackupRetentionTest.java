@@ -80,7 +80,7 @@ class BackupRetentionTest {
         assertThat(site.newestText()).isEqualTo("staging");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> site.create(STORE))
-                .withMessageContaining("has adopted it");
+                .withMessageContaining("belongs to another store");
     }
 
     @Test

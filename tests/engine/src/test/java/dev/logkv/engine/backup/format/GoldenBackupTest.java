@@ -1,6 +1,5 @@
 package dev.logkv.engine.backup.format;
 
-import dev.logkv.engine.backup.format.Roster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
