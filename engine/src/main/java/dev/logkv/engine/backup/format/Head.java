@@ -63,13 +63,16 @@ public record Head(
     private static final int LEADER_BYTES = 36;
     private static final int MEMBER_BYTES = 68;
     private static final short VERSION = 2;
+    private static final List<Use> USES = List.of(Use.RUNNING, Use.RELEASED, Use.BRIEF);
+    private static final List<Standing> STANDINGS =
+            List.of(Standing.CURRENT, Standing.BEHIND, Standing.DIVERGED);
 
     /** The flag of version 1 that an owner follows. */
     private static final int OWNED = 2;
 
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{12}");
 
-    /** The state of the head's writer. On disk: never reorder. */
+    /** The state of the head's writer. */
     public enum Use {
         RUNNING,
         RELEASED,
@@ -190,11 +193,11 @@ public record Head(
                                 + backups.size() * (Long.BYTES + Chunk.ENTRY_BYTES)
                                 + growth.length];
         ByteBuffer out = body(bytes);
-        out.putInt(use.ordinal()).putLong(generation).putLong(growing);
+        out.putInt(USES.indexOf(use)).putLong(generation).putLong(growing);
         out.putInt(roster.stamp()).putInt(roster.members().size());
         for (Member member : roster.members()) {
             member.id().write(out.putLong(member.series()));
-            out.putLong(member.place()).putInt(member.standing().ordinal());
+            out.putLong(member.place()).putInt(STANDINGS.indexOf(member.standing()));
             out.putLong(member.sequence()).putLong(member.keptMillis());
         }
         out.putInt(roster.refused().size());
@@ -248,7 +251,7 @@ public record Head(
 
     private static Head read(ByteBuffer in, boolean isVersion1) {
         int flags = in.getInt();
-        Use use = Use.values()[isVersion1 ? flags & 1 : flags];
+        Use use = USES.get(isVersion1 ? flags & 1 : flags);
         long generation = in.getLong();
         long growing = isVersion1 ? 0 : in.getLong();
         int stamp = isVersion1 ? 0 : in.getInt();
@@ -259,7 +262,7 @@ public record Head(
                             in.getLong(),
                             new Owner(getId(in), getId(in)),
                             in.getLong(),
-                            Standing.values()[in.getInt()],
+                            STANDINGS.get(in.getInt()),
                             in.getLong(),
                             in.getLong()));
         }

@@ -26,7 +26,7 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
 
     private static final int MEMBERS_MAX = 32;
 
-    /** How a member relates to the others. On disk: never reorder. */
+    /** How a member relates to the others. */
     public enum Standing {
         /** It has every write of a client that the repository has. */
         CURRENT,
@@ -76,7 +76,9 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
         Standing ofTips = tips.size() == 1 ? Standing.CURRENT : Standing.DIVERGED;
         Roster roster = EMPTY;
         for (Series series :
-                all.stream().sorted(Comparator.comparing(one -> one.newest().number())).toList()) {
+                all.stream()
+                        .sorted(Comparator.comparingLong(one -> one.newest().number()))
+                        .toList()) {
             StoredBackup last = series.newest();
             Standing standing = tips.contains(series) ? ofTips : Standing.BEHIND;
             roster =
