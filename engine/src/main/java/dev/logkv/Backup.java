@@ -4,7 +4,6 @@ import dev.logkv.engine.backup.BackupAccess;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.serving.Upkeep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -273,7 +272,7 @@ public final class Backup {
      * @throws IllegalArgumentException if there is no store
      */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        return repository.start(store, policy, new Upkeep());
+        return repository.start(store, policy);
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.logkv.cluster.node;
 
 import dev.logkv.Backup;
-import dev.logkv.engine.tool.ServerBackups;
 import dev.logkv.server.ClusterBackups;
 import dev.logkv.server.spi.ShardOwner;
 import dev.logkv.server.spi.Topology;
@@ -29,7 +28,7 @@ public final class ShardSurvey implements ClusterBackups {
     @Override
     public List<Integer> shardsInUse(Backup repository, @Nullable Instant time) {
         List<Integer> shards =
-                ServerBackups.isFounderKept(repository) ? List.of() : repository.shards();
+                ShardOwner.isFounderKept(repository) ? List.of() : repository.shards();
         // A cluster takes precedence over the standalone store that it replaced, although that
         // store's backups may be newer, or encrypted with a key that has since been removed.
         boolean isReplaced =
@@ -112,7 +111,7 @@ public final class ShardSurvey implements ClusterBackups {
             throw new IllegalArgumentException(noCluster(repository));
         }
         return new ClusterRestore(
-                        ServerBackups.ofOneCluster(repository), target, time, staleSlots, warnings)
+                        ShardOwner.ofOneCluster(repository), target, time, staleSlots, warnings)
                 .run();
     }
 

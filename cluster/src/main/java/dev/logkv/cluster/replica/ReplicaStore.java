@@ -16,11 +16,11 @@ import dev.logkv.cluster.base.ShardId;
 import dev.logkv.cluster.base.UnusableException;
 import dev.logkv.cluster.placement.Placement;
 import dev.logkv.cluster.raft.LogEntry;
-import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.spi.Cluster;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Replica;
 import dev.logkv.server.spi.ReplicaReader;
+import dev.logkv.server.spi.ReplicaUpkeep;
 import dev.logkv.server.spi.SlotRange;
 import dev.logkv.server.spi.Splitting.Leftovers;
 import java.lang.System.Logger.Level;
@@ -105,7 +105,7 @@ public final class ReplicaStore implements AutoCloseable {
     private Applied written;
     private volatile Leftovers leftovers;
     private volatile Replica.@Nullable Observer observer;
-    private final Upkeep upkeep = new Upkeep();
+    private final ReplicaUpkeep upkeep = new ReplicaUpkeep();
 
     /**
      * The store's sequence number just before the latest write, which may still be in progress; -1
@@ -398,7 +398,7 @@ public final class ReplicaStore implements AutoCloseable {
         }
     }
 
-    Upkeep upkeep() {
+    ReplicaUpkeep upkeep() {
         return upkeep;
     }
 

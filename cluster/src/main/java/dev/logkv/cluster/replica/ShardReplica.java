@@ -10,11 +10,11 @@ import dev.logkv.cluster.placement.Report;
 import dev.logkv.cluster.raft.RaftDirectory;
 import dev.logkv.cluster.raft.RaftGroup;
 import dev.logkv.cluster.raft.Voter;
-import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.server.spi.Effects;
 import dev.logkv.server.spi.Headroom;
 import dev.logkv.server.spi.NotCommittedException;
 import dev.logkv.server.spi.Replica;
+import dev.logkv.server.spi.ReplicaUpkeep;
 import dev.logkv.server.spi.SlotRange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -179,7 +179,7 @@ public final class ShardReplica implements Replica {
     }
 
     @Override
-    public Upkeep upkeep() {
+    public ReplicaUpkeep upkeep() {
         return store.upkeep();
     }
 

@@ -357,7 +357,7 @@ public final class Backups implements AutoCloseable {
                                             directory(source.store),
                                             to.policy,
                                             duty,
-                                            replica.upkeep()),
+                                            replica.upkeep().forBackup()),
                                     duty));
                 }
             } catch (RuntimeException | OutOfMemoryError e) {

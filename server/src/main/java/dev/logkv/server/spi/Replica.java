@@ -1,7 +1,6 @@
 package dev.logkv.server.spi;
 
 import dev.logkv.LogKV;
-import dev.logkv.engine.serving.Upkeep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -26,8 +25,8 @@ public interface Replica extends Committer {
     LogKV store();
 
     /** Returns which of the store's writes are not those of clients. Any thread may call this. */
-    default Upkeep upkeep() {
-        return new Upkeep();
+    default ReplicaUpkeep upkeep() {
+        return new ReplicaUpkeep();
     }
 
     /**

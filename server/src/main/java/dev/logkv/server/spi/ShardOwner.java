@@ -22,4 +22,14 @@ public record ShardOwner(UUID cluster, int shard, int firstSlot, int lastSlot) {
                                 leader.firstSlot(),
                                 leader.lastSlot()));
     }
+
+    /** See {@link ServerBackups#ofOneCluster}. */
+    public static Backup ofOneCluster(Backup root) {
+        return ServerBackups.ofOneCluster(root);
+    }
+
+    /** See {@link ServerBackups#isFounderKept}. */
+    public static boolean isFounderKept(Backup root) {
+        return ServerBackups.isFounderKept(root);
+    }
 }

@@ -31,7 +31,7 @@ public final class RepositoryFiles {
     private static final String UNFINISHED = ".tmp";
 
     /** The file that asks a directory's writer for a turn. The next writer deletes it. */
-    public static final String KNOCK = Head.name(0) + UNFINISHED;
+    public static final String KNOCK = Head.PREFIX + "000000000000" + UNFINISHED;
 
     private static final String BACKUP = ".backup";
     private static final Pattern STORED =
