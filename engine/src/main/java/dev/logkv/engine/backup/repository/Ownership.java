@@ -331,7 +331,15 @@ public record Ownership(
     }
 
     Continuity continuityOf(Member member) {
-        return continuity.getOrDefault(member.series(), Continuity.BROKEN);
+        Continuity found = continuity.getOrDefault(member.series(), Continuity.BROKEN);
+        // Once older files were put back, only the log can show that a store has the replaced ones.
+        boolean wasRolledBack =
+                members()
+                        .anyMatch(later ->
+                                later.series() > member.series()
+                                        && later.place() == member.place()
+                                        && later.id().equals(member.id()));
+        return found == Continuity.ASSUMED && wasRolledBack ? Continuity.BROKEN : found;
     }
 
     /** Returns the members, from the last one to claim the repository. */

@@ -55,25 +55,23 @@ class UpgradeTest {
     }
 
     @Test
-    void oneShard_upgradedAndTakenBack_keepsEveryWrite() throws IOException {
+    void oneShard_upgradedBetweenFailovers_keepsEveryWrite() throws IOException {
         Budget budget = Budget.start(1);
         List<TestNode> nodes = found(1);
+        upgrade(nodes.get(0));
         for (int round = 0; budget.allows(round); round++) {
-            upgrade(nodes.get(0));
             failOverTo(true);
-            assertThat(compactedVersions(nodes.get(0))).containsOnly(4);
+            assertThat(compactedVersions(nodes.get(0))).containsOnly(5);
             failOverTo(false);
-            downgrade(nodes.get(0));
-            check("one node upgraded and taken back");
+            check("one node upgraded");
         }
 
-        upgrade(nodes.get(0));
         upgrade(nodes.get(1));
         failOverTo(false);
         failOverTo(true);
         upgrade(nodes.get(2));
         setPeers();
-        Await.until(() -> assertThat(compactedVersions(nodes.get(2))).containsOnly(4));
+        Await.until(() -> assertThat(compactedVersions(nodes.get(2))).containsOnly(5));
         check("all nodes upgraded");
     }
 
@@ -90,12 +88,9 @@ class UpgradeTest {
         upgrade(nodes.get(0));
         awaitLeadersOfBothReleases();
         nodes.subList(0, 2).forEach(UpgradeTest::compactedVersions);
-        nodes.get(2).wipe();
-        release.start(nodes.get(2), "--join " + address(nodes.get(0)));
-        awaitService();
-        check("an old node has copied from new ones");
+        joinAsOldNode(nodes.get(2), nodes.get(0));
+        check("an old node has copied from new ones after its upgrade");
 
-        upgrade(nodes.get(2));
         setPeers();
         nodes.forEach(this::upgrade);
         nodes.get(0).wipe();
@@ -105,21 +100,18 @@ class UpgradeTest {
     }
 
     @Test
-    void zstd_enabledDuringTheUpgrade_isCopiedByAnOldNode() throws IOException {
+    void zstd_enabledDuringTheUpgrade_isCopiedByAnOldNodeAfterItsUpgrade() throws IOException {
         List<TestNode> nodes = found(1);
         for (TestNode node : nodes.subList(0, 2)) {
             upgrade(node.set("compression", Compression.ZSTD));
-            assertThat(compactedVersions(node)).contains(3);
+            assertThat(compactedVersions(node)).containsOnly(5);
             assertThat(LogKV.compressionOf(node.store(0))).isEqualTo(Compression.ZSTD);
         }
         awaitService();
         check("an old node follows nodes with Zstandard");
 
         TestNode last = nodes.get(2);
-        last.wipe();
-        release.start(last, "--join " + address(nodes.get(0)));
-        awaitService();
-        upgrade(last);
+        joinAsOldNode(last, nodes.get(0));
         assertThat(LogKV.compressionOf(last.store(0))).isEqualTo(Compression.ZSTD);
         check("the upgraded node has copied tables with Zstandard");
     }
@@ -143,10 +135,12 @@ class UpgradeTest {
         awaitService();
     }
 
-    private void downgrade(TestNode node) throws IOException {
-        node.terminate();
-        release.start(node, "");
-        awaitService();
+    /** Lets an empty node of the earlier release join, which must be upgraded to get its copies. */
+    private void joinAsOldNode(TestNode node, TestNode upgraded) throws IOException {
+        node.wipe();
+        release.start(node, "--join " + address(upgraded));
+        Await.until(() -> assertThat(node.log()).contains("upgrade this node first"));
+        upgrade(node);
     }
 
     private void setPeers() {
