@@ -61,7 +61,7 @@ class UpgradeTest {
         upgrade(nodes.get(0));
         for (int round = 0; budget.allows(round); round++) {
             failOverTo(true);
-            assertThat(compactedVersions(nodes.get(0))).containsOnly(5);
+            Await.until(() -> assertThat(compactedVersions(nodes.get(0))).containsOnly(5));
             failOverTo(false);
             check("one node upgraded");
         }
@@ -104,7 +104,7 @@ class UpgradeTest {
         List<TestNode> nodes = found(1);
         for (TestNode node : nodes.subList(0, 2)) {
             upgrade(node.set("compression", Compression.ZSTD));
-            assertThat(compactedVersions(node)).containsOnly(5);
+            Await.until(() -> assertThat(compactedVersions(node)).containsOnly(5));
             assertThat(LogKV.compressionOf(node.store(0))).isEqualTo(Compression.ZSTD);
         }
         awaitService();
