@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public record Ownership(
         return member.place() == location.hash()
                 && member.id().equals(id)
                 && (contents.tip(member).isEmpty()
-                        ? sequence >= member.sequence()
+                        ? sequence >= member.sequence() && !wasRolledBack(member)
                         : continuityOf(member) != Continuity.BROKEN);
     }
 
@@ -147,20 +148,21 @@ public record Ownership(
      * Returns the member that a standalone store becomes. It is not current if its relation to the
      * backups is unknown, so that its first claim starts a dispute.
      *
-     * @param hasItsStore whether the store of a backup still exists at another path of this machine
+     * @param branchAt finds the branch of another store at a location on this machine
      * @throws IllegalArgumentException if the store lacks writes, is a mere copy, or has been
      *     replaced
      */
-    Member newcomer(boolean isScheduled, Predicate<StoredBackup> hasItsStore) {
+    Member newcomer(boolean isScheduled, Function<Location, Optional<UUID>> branchAt) {
         Optional<Member> parent = parent();
         List<Member> here = members().filter(member -> member.place() == location.hash()).toList();
         boolean replacesCurrent = here.stream().anyMatch(Member::isCurrent);
         boolean isCopy =
                 here.isEmpty()
-                        && (!isRestored() || hasBackups())
                         && contents.current()
                                 .filter(last -> !isNextCheckpoint(last))
-                                .filter(hasItsStore)
+                                .flatMap(last -> branchAt.apply(last.lineage().location()))
+                                .filter(branch ->
+                                        !isRestored() || hasBackups() || branch.equals(id.branch()))
                                 .isPresent();
         if (contents.roster().refused().contains(id)) {
             throw refusal(ADOPTED);
@@ -332,14 +334,16 @@ public record Ownership(
 
     Continuity continuityOf(Member member) {
         Continuity found = continuity.getOrDefault(member.series(), Continuity.BROKEN);
-        // Once older files were put back, only the log can show that a store has the replaced ones.
-        boolean wasRolledBack =
-                members()
-                        .anyMatch(later ->
-                                later.series() > member.series()
-                                        && later.place() == member.place()
-                                        && later.id().equals(member.id()));
-        return found == Continuity.ASSUMED && wasRolledBack ? Continuity.BROKEN : found;
+        return found == Continuity.ASSUMED && wasRolledBack(member) ? Continuity.BROKEN : found;
+    }
+
+    /** Once older files were put back, only the log can show that a store has the replaced ones. */
+    private boolean wasRolledBack(Member member) {
+        return members()
+                .anyMatch(later ->
+                        later.series() > member.series()
+                                && later.place() == member.place()
+                                && later.id().equals(member.id()));
     }
 
     /** Returns the members, from the last one to claim the repository. */

@@ -12,13 +12,17 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.engine.store.checkpoint.StoredState;
+import dev.logkv.engine.tree.version.LiveManifest;
+import dev.logkv.engine.tree.version.StoredManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -261,24 +265,25 @@ public final class Takeover {
     }
 
     private Member newcomer(Ownership facts) {
-        return facts.newcomer(
-                mode != Mode.CONTINUOUS,
-                backup -> {
-                    Location place = backup.lineage().location();
-                    try {
-                        Path path = store.getFileSystem().getPath(place.path());
-                        // A move may have left a link to the same store.
-                        return place.isKnown()
-                                && place.host().equals(facts.location().host())
-                                && places.hasStore(path)
-                                && !places.fileSystem()
-                                        .realPath(path)
-                                        .toString()
-                                        .equals(facts.location().path());
-                    } catch (IOException | LogKVException | IllegalArgumentException _) {
-                        return false;
-                    }
-                });
+        return facts.newcomer(mode != Mode.CONTINUOUS, place -> branchAt(place, facts.location()));
+    }
+
+    private Optional<UUID> branchAt(Location place, Location own) {
+        try {
+            Path path = store.getFileSystem().getPath(place.path());
+            // A move may have left a link to the same store.
+            if (!place.isKnown()
+                    || !place.host().equals(own.host())
+                    || !places.hasStore(path)
+                    || places.fileSystem().realPath(path).toString().equals(own.path())) {
+                return Optional.empty();
+            }
+            try (Directory directory = places.fileSystem().openDirectoryForReading(path)) {
+                return Optional.of(LiveManifest.read(directory, StoredManifest::version).branch());
+            }
+        } catch (IOException | LogKVException | IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     private void outwait(Repository repository, Ownership facts) throws IOException {
