@@ -9,16 +9,28 @@ import java.util.Arrays;
  * than its chunk is an LZ4 block; any other has the plain bytes.
  */
 public final class PackedChunks {
+    /** A chunk is compressed only if a sample of this size from its middle shrinks by an eighth. */
+    private static final int SAMPLE_BYTES = 32 << 10;
+
     private PackedChunks() {}
 
     /** Returns the content of a chunk's object, before its encryption. */
     public static byte[] pack(String name, byte[] content) {
-        if (!Chunk.named(name, 0).isPacked()) {
+        if (!Chunk.named(name, 0).isPacked() || !mayShrink(content)) {
             return content;
         }
         byte[] block = new byte[content.length - 1];
         int bytes = Lz4.PLAIN.compress(content, content.length, block);
         return bytes < 0 ? content : Arrays.copyOf(block, bytes);
+    }
+
+    private static boolean mayShrink(byte[] content) {
+        if (content.length < 2 * SAMPLE_BYTES) {
+            return true;
+        }
+        byte[] sample =
+                Arrays.copyOfRange(content, content.length / 2, content.length / 2 + SAMPLE_BYTES);
+        return Lz4.PLAIN.compress(sample, SAMPLE_BYTES, new byte[SAMPLE_BYTES / 8 * 7]) >= 0;
     }
 
     /**
