@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
 public final class ReplicaUpkeep {
     private final Upkeep upkeep = new Upkeep();
 
+    public ReplicaUpkeep() {}
+
     /** See {@link Upkeep#write}. */
     public void write(LogKV store, LongSupplier write) {
         upkeep.write(store, write);
