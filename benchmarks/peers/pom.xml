@@ -101,13 +101,6 @@
             <artifactId>leveldb</artifactId>
             <version>0.12</version>
         </dependency>
-        <!-- For the benchmark of secondary indexes, which finds it through JDBC. -->
-        <dependency>
-            <groupId>org.xerial</groupId>
-            <artifactId>sqlite-jdbc</artifactId>
-            <version>3.55.0.0</version>
-            <scope>runtime</scope>
-        </dependency>
     </dependencies>
 
     <build>

@@ -25,6 +25,7 @@ import dev.logkv.server.control.server.LatencyCommands;
 import dev.logkv.server.control.server.MemoryCommands;
 import dev.logkv.server.control.server.PersistenceCommands;
 import dev.logkv.server.control.server.ReplicaWaits;
+import dev.logkv.server.control.server.SearchSettings;
 import dev.logkv.server.control.server.ServerCommands;
 import dev.logkv.server.control.server.Settings;
 import dev.logkv.server.control.table.CommandTableCommands;
@@ -34,6 +35,7 @@ import dev.logkv.server.script.Functions;
 import dev.logkv.server.script.ScriptCommands;
 import dev.logkv.server.script.Scripts;
 import dev.logkv.server.search.IndexCommands;
+import dev.logkv.server.search.Searches;
 import dev.logkv.server.type.bucket.BucketCommands;
 import dev.logkv.server.type.generic.DumpCommands;
 import dev.logkv.server.type.generic.KeyCommands;
@@ -118,6 +120,7 @@ final class Commands {
     private static void declare(
             CommandTable table, Receiver<Server> server, boolean isClustered, boolean isSentinel) {
         var nodeLimits = new StreamNodeLimits();
+        var searches = new Searches();
         Receiver<Node> node = server.map(Server::node);
         ConnectionCommands.declare(
                 table,
@@ -134,7 +137,7 @@ final class Commands {
                 table, node.map(n -> new TrackingCommands(n.clients(), n.tracking())));
         CommandTableCommands.declare(table);
         ConfigCommands.declare(
-                table, server.map(s -> config(s.node(), s.deployment(), nodeLimits)));
+                table, server.map(s -> config(s.node(), s.deployment(), nodeLimits, searches)));
         InfoCommand.declare(table, server.map(s -> info(s, table)));
         PersistenceCommands.declare(table, server.map(Server::persistence));
         ShutdownCommand.declare(table, server.map(Server::shutdown));
@@ -181,7 +184,8 @@ final class Commands {
         GeoCommands.declare(table);
         StreamCommands.declare(table, nodeLimits);
         JsonCommands.declare(table);
-        IndexCommands.declare(table);
+        IndexCommands.declare(table, searches);
+        SearchSettings.declare(table, searches);
 
         TransactionCommands.declare(table);
         ScriptCommands.declare(
@@ -194,7 +198,7 @@ final class Commands {
     }
 
     private static ConfigCommands config(
-            Node node, Deployment deployment, StreamNodeLimits nodeLimits) {
+            Node node, Deployment deployment, StreamNodeLimits nodeLimits, Searches searches) {
         return new ConfigCommands(
                 Settings.of(
                         node.statistics(),
@@ -205,7 +209,8 @@ final class Commands {
                         node.pubSub(),
                         node.staleReads(),
                         deployment,
-                        nodeLimits),
+                        nodeLimits,
+                        searches),
                 node.statistics(),
                 node.cluster());
     }

@@ -55,6 +55,8 @@ class LayerRuleTest {
                     "search.index",
                     "search.query",
                     "search.match",
+                    "search.value",
+                    "search.aggregate",
                     "search",
                     "load",
                     "measure",

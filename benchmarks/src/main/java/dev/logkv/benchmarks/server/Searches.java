@@ -2,27 +2,16 @@ package dev.logkv.benchmarks.server;
 
 import dev.logkv.benchmarks.suite.Figures;
 import dev.logkv.benchmarks.suite.Markdown;
-import dev.logkv.benchmarks.workload.Samples;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import picocli.CommandLine.Option;
 
 /**
  * Measures the server's CPU time for searches and indexed writes. Each data set has a new server.
  */
-final class Searches extends ServerPart {
-    private static final Duration SETTLE_LIMIT = Duration.ofSeconds(60);
-    private static final int PIPELINE = 16;
+final class Searches extends SearchPart {
     private static final int MESSAGES = 50;
     private static final int DIMENSIONS = 768;
     private static final String CHATS =
@@ -40,27 +29,12 @@ final class Searches extends ServerPart {
     @Option(names = "--vectors", paramLabel = "N", description = "Vectors of 768 dimensions.")
     private int vectors = 100_000;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "SECONDS",
-            description = "Duration of each of two discarded and three measured runs.")
-    private double seconds = 2;
-
-    @Option(
-            names = "--memory-limit",
-            paramLabel = "MIB",
-            description = "Limits the server's memory, with the page cache.")
-    private int memoryLimit;
-
-    private final Map<String, List<String>> rows = new LinkedHashMap<>();
-
     @Override
     public void validate() {
         ServerKind.parse(servers);
         requireRange("--documents", documents, 100 * MESSAGES, 100_000_000);
         requireRange("--vectors", vectors, 1_000, 10_000_000);
-        requireRange("--seconds", seconds, 0, 60);
-        requireRange("--memory-limit", memoryLimit, 0, 1 << 20);
+        super.validate();
     }
 
     @Override
@@ -74,27 +48,7 @@ final class Searches extends ServerPart {
                 vectors(start(sandbox, kind));
             }
         }
-        var table = new ArrayList<List<String>>(List.of(header));
-        rows.values()
-                .forEach(row -> {
-                    while (row.size() < header.size()) {
-                        row.add("");
-                    }
-                    table.add(row);
-                });
-        page.table(table);
-    }
-
-    private Server start(Sandbox sandbox, ServerKind kind)
-            throws IOException, InterruptedException {
-        Server server =
-                server(
-                        sandbox,
-                        kind,
-                        false,
-                        memoryLimit == 0 ? List.of() : sandbox.limitMemory(memoryLimit).prefix());
-        server.start();
-        return server;
+        report(page, header);
     }
 
     private void chats(Server server, int count) throws IOException, InterruptedException {
@@ -192,96 +146,6 @@ final class Searches extends ServerPart {
         server.kill();
     }
 
-    private void load(
-            Server server,
-            Connection connection,
-            String name,
-            int count,
-            IntFunction<String[]> request,
-            String reply)
-            throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        double before = server.cpuSeconds();
-        finish(
-                server,
-                name,
-                send(connection, PIPELINE, sent -> sent < count, request, reply),
-                before,
-                began);
-    }
-
-    private void finish(Server server, String name, int count, double cpuBefore, long began)
-            throws IOException, InterruptedException {
-        note(
-                server.kind().title()
-                        + ", "
-                        + name
-                        + ": "
-                        + Figures.number(count / secondsSince(began))
-                        + " per second");
-        server.settle(SETTLE_LIMIT);
-        add(server, name, List.of((server.cpuSeconds() - cpuBefore) * 1e6 / count));
-    }
-
-    private void repeat(
-            Server server,
-            Connection connection,
-            String name,
-            int pipeline,
-            IntFunction<String[]> request,
-            String replyStart)
-            throws IOException, InterruptedException {
-        var micros = new ArrayList<Double>();
-        for (int round = 0; round < 5; round++) {
-            double before = server.cpuSeconds();
-            long began = System.nanoTime();
-            int count =
-                    send(
-                            connection,
-                            pipeline,
-                            sent -> sent == 0 || secondsSince(began) < seconds,
-                            request,
-                            replyStart);
-            server.settle(SETTLE_LIMIT);
-            micros.add((server.cpuSeconds() - before) * 1e6 / count);
-        }
-        add(server, name, micros.subList(2, micros.size()));
-    }
-
-    private void add(Server server, String name, List<Double> micros) {
-        String cell = Figures.spread(Samples.median(micros), micros);
-        rows.computeIfAbsent(name, _ -> new ArrayList<>(List.of(name))).add(cell);
-        micros.forEach(sample -> keep(name + ", " + server.kind().title(), sample));
-        progress(name + ", " + server.kind().title() + ": " + cell + " us");
-    }
-
-    /**
-     * Sends requests while a test of their count holds, checks the replies, and returns the count.
-     */
-    private static int send(
-            Connection connection,
-            int pipeline,
-            IntPredicate proceeds,
-            IntFunction<String[]> request,
-            String replyStart)
-            throws IOException {
-        int sent = 0;
-        while (proceeds.test(sent)) {
-            int first = sent;
-            do {
-                connection.send(request.apply(sent++));
-            } while (sent < first + pipeline && proceeds.test(sent));
-            connection.flush();
-            for (int i = first; i < sent; i++) {
-                String reply = connection.read();
-                if (!reply.startsWith(replyStart)) {
-                    throw new IOException("expected " + replyStart + "but got " + reply);
-                }
-            }
-        }
-        return sent;
-    }
-
     private static String[] message(String prefix, int number, int chat) {
         var random = new SplittableRandom(number);
         var text = new StringBuilder();
@@ -308,12 +172,6 @@ final class Searches extends ServerPart {
     }
 
     private static String vector(int number) {
-        var random = new SplittableRandom(number);
-        ByteBuffer bytes =
-                ByteBuffer.allocate(DIMENSIONS * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        while (bytes.hasRemaining()) {
-            bytes.putFloat(random.nextFloat(-1, 1));
-        }
-        return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+        return Embeddings.blob(Embeddings.random(number, DIMENSIONS));
     }
 }

@@ -29,6 +29,11 @@ public final class ServerCommand {
                 "search",
                 new Searches(),
                 "Searches by tag and vector, and indexed writes, beside Kvrocks.");
+        add(
+                server,
+                "queries",
+                new Queries(),
+                "Pages, facets, text and the nearest vectors, beside SQLite and Lucene.");
         add(server, "json", new Documents(), "JSON documents of 1 KB and 1 MB, beside Kvrocks.");
         add(server, "latency", new ServerLatency(), "Latency at a fixed rate, from the start on.");
         add(server, "synced", Rates.synced(), "SET with an fsync before each reply.");

@@ -24,7 +24,7 @@ final class RedisDirectives {
     /** The directives that have no LogKV setting, and are applied with {@code CONFIG SET}. */
     static final Pattern PARAMETERS =
             Pattern.compile(
-                    "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys");
+                    "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys|search-default-dialect");
 
     private static final Pattern WITHOUT_SETTING =
             Pattern.compile(

@@ -15,7 +15,10 @@ public final class Encoder {
     public static final int VERSION = 1;
 
     /** The newest format of a cluster that this release supports. */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
+
+    /** The first format with search indexes. A cluster that has it moves on to {@link #FORMAT}. */
+    public static final int SEARCH_FORMAT = 4;
 
     /** The format that a node reports if it reads tables of version 4. */
     public static final int TABLES_FORMAT = 4;

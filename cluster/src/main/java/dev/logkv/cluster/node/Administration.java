@@ -234,8 +234,12 @@ final class Administration {
                 planner.forget(member.id());
             }
         }
-        if (Math.min(format, Encoder.DEFAULT_FORMAT) > placement.format()) {
-            planner.configure(Topology.FORMAT, Integer.toString(Encoder.DEFAULT_FORMAT));
+        int wanted =
+                placement.format() >= Encoder.SEARCH_FORMAT
+                        ? Encoder.FORMAT
+                        : Encoder.DEFAULT_FORMAT;
+        if (format >= wanted && wanted > placement.format()) {
+            planner.configure(Topology.FORMAT, Integer.toString(wanted));
         }
         if (format >= Encoder.TABLES_FORMAT
                 && !placement.allowsNewTables()

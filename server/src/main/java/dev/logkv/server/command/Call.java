@@ -31,6 +31,7 @@ public final class Call {
     private final ReplyBuffer reply;
     private final @Nullable Key readyKey;
     private @Nullable Wait wait;
+    private boolean isUnfinished;
 
     /**
      * Creates a call.
@@ -258,6 +259,18 @@ public final class Call {
             byKey.putIfAbsent(new Key(caller.database(), names.get(i)), conditions.apply(i));
         }
         wait = new Wait(byKey, request, timeoutMillis);
+    }
+
+    /**
+     * Asks to run the handler again after its writes have been committed. Its reply is discarded.
+     * {@link Caller#mayContinueLater} must allow this.
+     */
+    public void continueLater() {
+        isUnfinished = true;
+    }
+
+    public boolean isUnfinished() {
+        return isUnfinished;
     }
 
     /** Returns the key that has ended the command's wait, or null on its first execution. */

@@ -18,6 +18,17 @@ public interface Caller {
     /** Returns whether the client's user has any permission on a bucket. */
     boolean maySeeBucket(byte[] name);
 
+    /**
+     * Returns whether the command may call {@link Call#continueLater}, and so give up atomicity.
+     */
+    boolean mayContinueLater();
+
+    /**
+     * Changes thread-safe state outside the store. A dry run changes nothing, and {@code undo} runs
+     * if the command is undone. This must follow the last write to the reply.
+     */
+    void changeMemory(Runnable change, Runnable undo);
+
     /** Returns whether the command was called from a script. */
     boolean isInScript();
 

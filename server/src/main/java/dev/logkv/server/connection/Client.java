@@ -248,6 +248,7 @@ public final class Client implements Transport.Receiver {
     @Override
     public void inputEnded() {
         input.end();
+        output.largeReplies().forEach(LargeReply::abandon);
         wake();
     }
 

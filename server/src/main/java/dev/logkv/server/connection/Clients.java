@@ -64,6 +64,8 @@ public final class Clients {
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("logkv-reply-", 1).daemon().factory());
 
+    private final WorkQueue workQueue;
+
     private volatile long countMax;
     private volatile int keepAliveSeconds = KEEP_ALIVE_SECONDS_DEFAULT;
     private int bulkBytesMax;
@@ -79,6 +81,10 @@ public final class Clients {
         this.statistics = statistics;
         this.clock = clock;
         inputQueue = new InputQueue(limits);
+        workQueue =
+                new WorkQueue(
+                        Math.max(2, Runtime.getRuntime().availableProcessors()),
+                        limits.commandBytesMax());
         outputQueue = new OutputQueue(this, limits);
         countMax = limits.clientsMax();
         bulkBytesMax = limits.bulkBytesMax();
@@ -379,6 +385,10 @@ public final class Clients {
         } else {
             reply.cancel();
         }
+    }
+
+    WorkQueue workQueue() {
+        return workQueue;
     }
 
     /** Charges a large reply's additional working memory to the client's output. */

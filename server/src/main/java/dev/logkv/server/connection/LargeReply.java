@@ -1,5 +1,6 @@
 package dev.logkv.server.connection;
 
+import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyPieces;
 import dev.logkv.server.spi.Shortage;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A reply that is too large to buffer, and is streamed from the snapshots of its {@link
@@ -39,6 +41,15 @@ public final class LargeReply {
 
     private static final long CHECK_MILLIS = 100;
 
+    /** How often a read that waits in the {@link WorkQueue} checks its timeout and its client. */
+    private static final long QUEUE_CHECK_MILLIS = 20;
+
+    /**
+     * How long a read may keep its place in the {@link WorkQueue} while it waits for its client, or
+     * after that has closed its side. A client such as {@code nc} still reads a prompt reply then.
+     */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** The unsent bytes in the transport above which the producer thread waits. */
     private static final long WINDOW_BYTES = 2L * ReplyPieces.PIECE_BYTES;
 
@@ -59,6 +70,7 @@ public final class LargeReply {
     private final Semaphore room = new Semaphore(PIECES_AHEAD);
 
     private volatile boolean isCancelled;
+    private volatile boolean isAbandoned;
     private volatile boolean hasSnapshots = true;
     private boolean isStarted;
 
@@ -94,6 +106,7 @@ public final class LargeReply {
     /** Marks the reply as started, and returns the producer task, which the caller must run. */
     Runnable start(Client client, Clients clients, Executor loop, InstantSource clock) {
         isStarted = true;
+        isAbandoned = client.input().hasEnded();
         checkedMillis = clients.millis();
         checkedBytes = client.output().sentBytes();
         // Withhold the permits at first, because earlier replies may still fill the transport.
@@ -114,6 +127,11 @@ public final class LargeReply {
                 closeParts();
             }
         }
+    }
+
+    /** Records that the client has closed its side of the connection. */
+    void abandon() {
+        isAbandoned = true;
     }
 
     /** Lets the producer continue if the transport has little left to send. */
@@ -144,7 +162,7 @@ public final class LargeReply {
     }
 
     /** Writes the reply on its own thread, and passes the parts to the event loop. */
-    private final class Producer {
+    private final class Producer implements ReplyPieces.Sink {
         private final Client client;
         private final Clients clients;
         private final Executor loop;
@@ -157,6 +175,16 @@ public final class LargeReply {
 
         /** The current read's time without its waits, minus the current {@link System#nanoTime}. */
         private long workNanos;
+
+        private final long startNanos = System.nanoTime();
+
+        /** The current read's place, once it has turned out to work for long. */
+        private WorkQueue.@Nullable Place place;
+
+        /** The time that the producer has waited for the client to take a part. */
+        private long stalledNanos;
+
+        private boolean hasSent;
 
         Producer(Client client, Clients clients, Executor loop, InstantSource clock) {
             this.clock = clock;
@@ -203,15 +231,49 @@ public final class LargeReply {
         private void produce(Part part) {
             DeferredRead read = part.read();
             workNanos = -System.nanoTime();
+            stalledNanos = 0;
             try {
-                ReplyPieces.write(
-                        reply -> read.writeTo(reply, this::use), part.resp3(), this::write);
+                ReplyPieces.write(reply -> read.writeTo(reply, this::use), part.resp3(), this);
             } finally {
+                leaveQueue();
                 read.count(workNanos + System.nanoTime());
             }
         }
 
-        private void write(byte[] source, int from, int count) {
+        @Override
+        public boolean awaitTurn() {
+            checkActive();
+            if (isAbandoned && !hasSent && System.nanoTime() - startNanos > PATIENCE_NANOS) {
+                throw new CommandException("ERR the client closed while this search ran");
+            }
+            if (stalledNanos > PATIENCE_NANOS) {
+                return true; // the client sets the pace
+            }
+            checkSpace();
+            place = place == null ? clients.workQueue().join() : place;
+            workNanos += System.nanoTime();
+            try {
+                return place.await(QUEUE_CHECK_MILLIS);
+            } catch (InterruptedException _) {
+                throw new CancellationException();
+            } finally {
+                workNanos -= System.nanoTime();
+            }
+        }
+
+        /** Gives up any place in the queue, and returns the memory that it has counted. */
+        private long leaveQueue() {
+            WorkQueue.Place left = place;
+            place = null;
+            if (left == null) {
+                return 0;
+            }
+            left.leave();
+            return left.bytes();
+        }
+
+        @Override
+        public void write(byte[] source, int from, int count) {
             checkActive();
             for (int done = 0; done < count; ) {
                 if (pieceBytes == piece.length) {
@@ -226,6 +288,7 @@ public final class LargeReply {
 
         private void send() {
             awaitRoom();
+            hasSent = true;
             byte[] full = Arrays.copyOf(piece, pieceBytes);
             pieceBytes = 0;
             post(() -> {
@@ -235,29 +298,44 @@ public final class LargeReply {
         }
 
         /**
-         * Charges the growth of a read's working memory to the client's unread output, so that the
-         * output limit bounds all producer threads together.
+         * Counts the growth of a read's working memory. Outside the {@link WorkQueue}, it is
+         * charged to the client's unread output, so that the output limit bounds all producer
+         * threads together.
          */
         private void use(long size) {
-            long more = size - workingBytes;
-            if (more > 0) {
+            if (place != null) {
+                place.use(size);
+            } else if (size > workingBytes) {
                 // Take a permit until the event loop has counted this memory, so that the producer
                 // cannot allocate far more than has been counted.
                 awaitRoom();
-                workingBytes = size;
-                post(() -> {
-                    clients.holdOutput(client, more);
-                    room.release();
-                });
+                charge(size, room::release);
             }
+        }
+
+        private void charge(long size, Runnable afterwards) {
+            long more = size - workingBytes;
+            workingBytes = size;
+            post(() -> {
+                clients.holdOutput(client, more);
+                afterwards.run();
+            });
         }
 
         private void awaitRoom() {
             workNanos += System.nanoTime();
             try {
+                boolean hasRoom;
                 do {
                     checkSpace();
-                } while (!room.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS));
+                    stalledNanos -= System.nanoTime();
+                    hasRoom = room.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                    stalledNanos += System.nanoTime();
+                    if (place != null && stalledNanos > PATIENCE_NANOS) {
+                        // A slow client must not keep the other reads waiting.
+                        charge(Math.max(workingBytes, leaveQueue()), () -> {});
+                    }
+                } while (!hasRoom);
             } catch (InterruptedException _) {
                 throw new CancellationException();
             } finally {

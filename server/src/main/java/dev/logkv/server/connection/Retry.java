@@ -1,5 +1,8 @@
 package dev.logkv.server.connection;
 
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state that a request keeps when it is undone to run again later: after it has <i>parked</i>
  * (waited for a disk read), or was postponed for another reason. Only the event loop changes this
@@ -27,7 +30,10 @@ public final class Retry {
     public static final long INDEX_WAIT_MILLIS = 20;
 
     private final long seed;
-    private int indexWaits;
+
+    /** The {@link System#nanoTime} at which the request first waited for an index, or null. */
+    private @Nullable Long indexAwaitedNanos;
+
     private int parks;
     private Place place = Place.ANY;
     private long undoneNanos;
@@ -85,11 +91,16 @@ public final class Retry {
         return isGivenUp;
     }
 
-    public void countIndexWait() {
-        indexWaits++;
+    /** Records that the request waits for its search index. */
+    public void awaitIndex() {
+        if (indexAwaitedNanos == null) {
+            indexAwaitedNanos = System.nanoTime();
+        }
     }
 
-    public long indexWaitMillis() {
-        return indexWaits * INDEX_WAIT_MILLIS;
+    /** Returns whether the request began to wait for its search index at least so long ago. */
+    public boolean hasAwaitedIndex(long millis) {
+        return indexAwaitedNanos != null
+                && System.nanoTime() - indexAwaitedNanos >= TimeUnit.MILLISECONDS.toNanos(millis);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -212,13 +213,18 @@ public final class Database {
      * Visits the headers of the keys that have expired or have expired fields, and are still
      * stored.
      *
+     * @param proceeds is asked before each such key, and ends the visit with false
      * @param wanted selects {@linkplain Names#stored stored names}
      */
-    public void visitExpired(Predicate<byte[]> wanted, Consumer<Item> visitor) {
+    public void visitExpired(
+            BooleanSupplier proceeds, Predicate<byte[]> wanted, Consumer<Item> visitor) {
         visitDue(
                 Bytes.EMPTY,
                 keyspace.now(),
                 due -> {
+                    if (!proceeds.getAsBoolean()) {
+                        return false;
+                    }
                     byte[] entryKey = inPartition(Arrays.copyOfRange(due, Long.BYTES, due.length));
                     entryKey[1] &= ~FIELDS_MARK;
                     if (wanted.test(storedName(entryKey))) {
@@ -226,6 +232,11 @@ public final class Database {
                     }
                     return true;
                 });
+    }
+
+    /** Reads a key's header without side effects, even if the key has expired. */
+    public Item storedHeader(byte[] name) {
+        return headerAt(cellOf(name));
     }
 
     /**

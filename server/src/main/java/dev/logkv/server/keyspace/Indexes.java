@@ -6,7 +6,6 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.BucketView;
 import dev.logkv.server.storage.Bytes;
 import dev.logkv.server.storage.Scan;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,38 +24,6 @@ import org.jspecify.annotations.Nullable;
  * tells whether the cache is still valid after a rollback, or after another node has written.
  */
 public final class Indexes {
-    /**
-     * A stored index.
-     *
-     * @param isBuilt whether the keys that existed before the index have been indexed
-     * @param words the arguments of {@code FT.CREATE} after the name
-     */
-    public record Definition(String name, long id, boolean isBuilt, List<String> words) {
-        private static Definition decode(byte[] value) {
-            ByteBuffer fields = ByteBuffer.wrap(value);
-            long id = fields.getLong();
-            boolean isBuilt = fields.get() != 0;
-            String name = Text.of(Varints.getPrefixed(fields));
-            var words = new ArrayList<String>();
-            while (fields.hasRemaining()) {
-                words.add(Text.of(Varints.getPrefixed(fields)));
-            }
-            return new Definition(name, id, isBuilt, words);
-        }
-
-        private byte[] encode() {
-            List<byte[]> strings =
-                    Stream.concat(Stream.of(name), words.stream()).map(Text::bytes).toList();
-            ByteBuffer value =
-                    ByteBuffer.allocate(
-                            Long.BYTES
-                                    + 1
-                                    + strings.stream().mapToInt(Varints::prefixedLength).sum());
-            value.putLong(id).put((byte) (isBuilt ? 1 : 0));
-            strings.forEach(string -> Varints.putPrefixed(value, string));
-            return value.array();
-        }
-    }
 
     /** The parsed indexes of one database. Immutable. */
     public interface Maintainer {
@@ -67,7 +33,7 @@ public final class Indexes {
 
     /** Parses the definitions of one database. */
     public interface Parser {
-        Maintainer parse(Keyspace keyspace, List<Definition> definitions);
+        Maintainer parse(Keyspace keyspace, List<IndexDefinition> definitions);
     }
 
     /** The indexes of each partition that has any. */
@@ -131,8 +97,8 @@ public final class Indexes {
     }
 
     /** Adds or replaces a definition. */
-    public void put(int database, Definition definition) {
-        keyspace.raiseLayout(Layout.SEARCH_VERSION);
+    public void put(int database, IndexDefinition definition) {
+        keyspace.raiseLayout(definition.layout());
         state().put(keyOf(database, definition.name()), definition.encode());
         if (read(Range.prefix(DEFINITION_PREFIX)).stream()
                         .mapToLong(each -> each.encode().length)
@@ -176,8 +142,11 @@ public final class Indexes {
     /** Gives each index a new id, so that a server builds it again. */
     void restartAll() {
         for (int database = 0; database < Keyspace.DATABASES; database++) {
-            for (Definition old : read(Range.prefix(keyOf(database, "")))) {
-                put(database, new Definition(old.name(), newId(database), false, old.words()));
+            for (IndexDefinition old : read(Range.prefix(keyOf(database, "")))) {
+                put(
+                        database,
+                        IndexDefinition.of(old.name(), newId(database), old.words())
+                                .withAliases(old.aliases()));
             }
         }
     }
@@ -210,11 +179,11 @@ public final class Indexes {
         return new Parsed(stamp, Map.copyOf(byPartition));
     }
 
-    private List<Definition> read(Range range) {
-        var definitions = new ArrayList<Definition>();
+    private List<IndexDefinition> read(Range range) {
+        var definitions = new ArrayList<IndexDefinition>();
         try (Scan scan = state().scan(range)) {
             while (scan.next()) {
-                definitions.add(Definition.decode(scan.value()));
+                definitions.add(IndexDefinition.decode(scan.value()));
             }
         }
         return definitions;

@@ -233,10 +233,15 @@ public final class Keyspace {
      * @throws Postponed if the cluster's format must be raised first
      */
     public void raiseLayout(int version) {
-        if (round.layoutMax() < version) {
+        if (!allowsLayout(version)) {
             throw Postponed.forFormat(version);
         }
         Layout.raise(overlay, version);
+    }
+
+    /** Returns whether {@link #raiseLayout(int)} would succeed at once. */
+    public boolean allowsLayout(int version) {
+        return round.layoutMax() >= version;
     }
 
     /** Returns whether a bucket is reserved for the server or the cluster. */

@@ -39,8 +39,11 @@ public final class Layout {
     /** The version with JSON documents. */
     public static final int JSON_VERSION = 3;
 
-    /** The version with search indexes, which is the newest. */
+    /** The version with search indexes. */
     public static final int SEARCH_VERSION = 4;
+
+    /** The newest version, whose search indexes may have aliases, geo fields and vector codes. */
+    public static final int EXTENDED_SEARCH_VERSION = 5;
 
     private static final int SEED_BYTES = 16;
 
@@ -98,9 +101,9 @@ public final class Layout {
         }
         ByteBuffer fields = ByteBuffer.wrap(marker).position(MAGIC.length);
         int version = fields.getInt();
-        if (version < FIRST_VERSION || version > SEARCH_VERSION) {
+        if (version < FIRST_VERSION || version > EXTENDED_SEARCH_VERSION) {
             throw new LogKVException.UnsupportedFormat(
-                    "the bucket " + STATE, version, SEARCH_VERSION);
+                    "the bucket " + STATE, version, EXTENDED_SEARCH_VERSION);
         }
         fields.order(ByteOrder.LITTLE_ENDIAN);
         return new SipHash(fields.getLong(), fields.getLong());

@@ -27,7 +27,7 @@ public record RoundState(
         return new RoundState(
                 slots,
                 topology == null || Keyspace.databasesOf(topology) > 1,
-                topology == null ? Layout.SEARCH_VERSION : topology.format(),
+                topology == null ? Layout.EXTENDED_SEARCH_VERSION : topology.format(),
                 ranks);
     }
 

@@ -129,7 +129,7 @@ final class DeferredReads {
         }
         var read =
                 new Read(
-                        execution.stepOf(call, seed),
+                        execution.stepOf(call, seed, false),
                         call.readyKey(),
                         view.keyspace(),
                         isNew,

@@ -240,6 +240,10 @@ final class Dispatcher {
                 outbox.replies().truncate(attempt.from());
                 waits.block(client, request, wait);
             }
+            case Outcome.Unfinished _ -> {
+                outbox.replies().truncate(attempt.from());
+                waits.continueAfterCommit(client, request);
+            }
             case Outcome.Later(var result) -> waits.awaitResult(client, request, result);
             case Again(Postponed why) -> {
                 waits.postpone(attempt, why);

@@ -158,6 +158,17 @@ public final class Execution implements ClientCaller {
         return origin == Acl.Origin.SCRIPT;
     }
 
+    @Override
+    public boolean mayContinueLater() {
+        return !isNested() && request.gather() == null;
+    }
+
+    @Override
+    public void changeMemory(Runnable change, Runnable undo) {
+        change.run();
+        onUndo(undo);
+    }
+
     /** Returns whether the running command is part of a transaction or a script. */
     public boolean isNested() {
         return origin != Acl.Origin.REQUEST;
@@ -289,6 +300,9 @@ public final class Execution implements ClientCaller {
         if (laterReply != null) {
             return new Outcome.Later(laterReply);
         }
+        if (call.isUnfinished()) {
+            return new Outcome.Unfinished();
+        }
         return wait == null ? Outcome.REPLIED : new Outcome.Blocked(wait);
     }
 
@@ -371,10 +385,10 @@ public final class Execution implements ClientCaller {
 
     /** Records the command that has missed the cache, which the loaders rehearse. */
     void noteMiss(Call call, long commandSeed) {
-        missed = stepOf(call, commandSeed);
+        missed = stepOf(call, commandSeed, true);
     }
 
-    Step stepOf(Call call, long commandSeed) {
+    Step stepOf(Call call, long commandSeed, boolean isRehearsal) {
         return new Step(
                 call.command(),
                 call.request(),
@@ -383,7 +397,8 @@ public final class Execution implements ClientCaller {
                 nextScanSlot(),
                 isInScript(),
                 knowsRedis72(),
-                commandSeed);
+                commandSeed,
+                isRehearsal);
     }
 
     Step missed() {

@@ -8,9 +8,9 @@ import dev.logkv.server.spi.Effects;
 import java.util.List;
 
 /**
- * Indexes the keys that existed before a search index, one step per sweep. The position is stored
- * with each step, so any leader continues the build. A step that misses the cache is rehearsed on a
- * loader thread, as in {@link ExpirySweep}.
+ * Indexes the keys that existed before a search index, and encodes its vectors, one step per sweep.
+ * The position is stored with each step, so any leader continues the build. A step that misses the
+ * cache is rehearsed on a loader thread, as in {@link ExpirySweep}.
  */
 final class IndexBuilds implements Chore {
     /** After this many rehearsals without progress, a step blocks on its disk reads. */

@@ -21,6 +21,9 @@ sealed interface Outcome {
      */
     record Later(CompletableFuture<Consumer<ReplyBuffer>> reply) implements Outcome {}
 
+    /** The request has done a part of its work, and runs again after the commit. Its turn ends. */
+    record Unfinished() implements Outcome {}
+
     /** The request was undone or has not begun, and runs again; see {@link Waits#postpone}. */
     record Again(Postponed cause) implements Outcome {}
 }

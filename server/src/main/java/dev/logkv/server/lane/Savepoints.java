@@ -234,7 +234,7 @@ final class Savepoints {
         // A transaction or script does not wait, because it may itself have created the index.
         if (postponed.reason() == Reason.INDEX
                 && (execution.isNested()
-                        || (retry != null && retry.indexWaitMillis() >= postponed.millisMax()))) {
+                        || (retry != null && retry.hasAwaitedIndex(postponed.millisMax())))) {
             return Objects.requireNonNull(postponed.getCause());
         }
         if (postponed.reason() != Reason.FORMAT || execution.mayPark()) {
@@ -243,9 +243,11 @@ final class Savepoints {
         var _ = work.backend().raiseFormat(postponed.format()); // for the client's next attempt
         return CommandException.abort(
                 "ERR the cluster stores its first "
-                        + (postponed.format() == Layout.JSON_VERSION
-                                ? "JSON document"
-                                : "search index")
+                        + switch (postponed.format()) {
+                            case Layout.JSON_VERSION -> "JSON document";
+                            case Layout.SEARCH_VERSION -> "search index";
+                            default -> "alias, geo field or index with SKIPINITIALSCAN";
+                        }
                         + " only while all nodes are upgraded and reachable; nothing was changed. If they are, try again");
     }
 

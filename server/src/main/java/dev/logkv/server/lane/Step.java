@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * another thread can <i>rehearse</i> the command: dry-run it to load its data into the cache.
  *
  * @param seed the seed for the command's random choices
+ * @param isRehearsal false for a deferred read, whose reply the client gets
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Step(
@@ -30,7 +31,8 @@ record Step(
         int nextScanSlot,
         boolean isInScript,
         boolean knowsRedis72,
-        long seed)
+        long seed,
+        boolean isRehearsal)
         implements Caller {
 
     /**
@@ -42,7 +44,7 @@ record Step(
         try {
             return user == null || user.check(command, arguments, database) != null
                     ? null
-                    : new Step(command, arguments, user, database, 0, false, false, 0);
+                    : new Step(command, arguments, user, database, 0, false, false, 0, true);
         } catch (CommandException _) {
             // The key count is invalid. The command reports that error when it runs.
             return null;
@@ -94,5 +96,17 @@ record Step(
     @Override
     public boolean maySeeBucket(byte[] name) {
         return user != null && user.maySeeBucket(name);
+    }
+
+    @Override
+    public boolean mayContinueLater() {
+        return isRehearsal;
+    }
+
+    @Override
+    public void changeMemory(Runnable change, Runnable undo) {
+        if (!isRehearsal) {
+            change.run();
+        }
     }
 }

@@ -105,6 +105,30 @@ record Waits(Workspace work) {
         }
     }
 
+    /** Runs a request again once its writes so far have been committed. Other clients run first. */
+    void continueAfterCommit(Client client, Run request) {
+        work.lane().interruptTurn(client);
+        client.beginWait(
+                new Waiting(Reason.RESULT, RequestParser.heapBytes(request.arguments()), () -> {}));
+        ClientState begun = client.state();
+        work.outbox()
+                .afterCommit(error -> {
+                    if (!begun.equals(client.state())) {
+                        return; // the client has gone
+                    }
+                    if (error == null) {
+                        client.input().hold(new Pending(request.withoutRetry(), null));
+                        client.resume();
+                    } else {
+                        client.submit(target -> {
+                            client.endWait();
+                            target.error(client, error);
+                            client.wake();
+                        });
+                    }
+                });
+    }
+
     /**
      * Makes a client wait for an asynchronous result. No lane owns a waiting client, so the reply
      * is sent by the lane that has the client when the result arrives.
@@ -138,7 +162,7 @@ record Waits(Workspace work) {
 
     /** Makes a client try again shortly. Polling also works on a follower, which gets no events. */
     private void awaitIndex(Client client, Retry retry) {
-        retry.countIndexWait();
+        retry.awaitIndex();
         work.lane().interruptTurn(client);
         var timer =
                 work.loop()

@@ -532,15 +532,21 @@ public final class ReplyBuffer {
         }
     }
 
+    /** Returns whether the reply is produced on its own thread, after a {@link Deferral}. */
+    public boolean isDeferred() {
+        return pieces != null;
+    }
+
     /**
      * Tells the buffer that its command works for long. Throws {@link Deferral} if the reply may be
-     * deferred. In a deferred reply, it throws if the client has gone.
+     * deferred. A deferred reply waits briefly for its turn, and throws if the client has gone.
+     *
+     * @return false if the command must call this again before it continues
      */
-    public void noteLongWork() {
-        if (pieces != null) {
-            pieces.poll();
-        } else if (overflowPosition != NEVER) {
+    public boolean noteLongWork() {
+        if (pieces == null && overflowPosition != NEVER) {
             throw new Deferral();
         }
+        return pieces == null || pieces.awaitTurn();
     }
 }

@@ -21,6 +21,11 @@ public final class ReplyPieces {
          * Receives the next bytes of the reply. {@code count} is 0 for a part that is discarded.
          */
         void write(byte[] bytes, int from, int count);
+
+        /** Implements {@link ReplyBuffer#noteLongWork}, and may throw to cancel the handler. */
+        default boolean awaitTurn() {
+            return true;
+        }
     }
 
     public static final int PIECE_BYTES = 64 << 10;
@@ -93,9 +98,8 @@ public final class ReplyPieces {
         }
     }
 
-    /** Lets the sink cancel a handler that has written nothing for a while. */
-    void poll() {
-        sink.write(new byte[0], 0, 0);
+    boolean awaitTurn() {
+        return sink.awaitTurn();
     }
 
     private void runAll(Consumer<ReplyBuffer> handler, boolean resp3) {

@@ -6,7 +6,8 @@ import dev.logkv.server.command.Flag;
 import dev.logkv.server.command.Group;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.command.Rows;
-import dev.logkv.server.keyspace.Indexes;
+import dev.logkv.server.keyspace.IndexDefinition;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
@@ -14,12 +15,14 @@ import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Catalog;
 import dev.logkv.server.search.index.Field;
 import dev.logkv.server.search.index.Index;
-import dev.logkv.server.search.index.IndexStore;
 import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.SchemaParser;
+import dev.logkv.server.search.match.Effort;
+import dev.logkv.server.search.match.IndexReader;
+import dev.logkv.server.search.match.Matches;
 import dev.logkv.server.spi.Postponed;
-import dev.logkv.server.type.KeyChanges;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +35,12 @@ public final class IndexCommands {
 
     private IndexCommands() {}
 
-    public static void declare(CommandTable table) {
+    public static void declare(CommandTable table, Searches searches) {
         Rows group = table.group(Group.SEARCH);
         group.grow(
                         "ft.create",
                         -5,
-                        "index [ON <HASH | JSON>] [PREFIX count [prefix ...]] [SCORE score] [LANGUAGE language] [STOPWORDS count [word ...]] SCHEMA field [field ...]")
+                        "index [ON <HASH | JSON>] [PREFIX count [prefix ...]] [SCORE score] [LANGUAGE language] [STOPWORDS count [word ...]] [SKIPINITIALSCAN] SCHEMA field [field ...]")
                 .allKeys()
                 .ordinary()
                 .runs(IndexCommands::create);
@@ -48,7 +51,16 @@ public final class IndexCommands {
         group.write("ft.dropindex", -2, "index [DD]")
                 .allKeys()
                 .dangerous()
-                .runs(IndexCommands::drop);
+                .runs(call -> drop(call, searches.cursors()));
+        group.grow("ft.aliasadd", 3, "alias index")
+                .allKeys()
+                .ordinary()
+                .runs(call -> AliasCommands.set(call, false));
+        group.grow("ft.aliasupdate", 3, "alias index")
+                .allKeys()
+                .ordinary()
+                .runs(call -> AliasCommands.set(call, true));
+        group.write("ft.aliasdel", 2, "alias").allKeys().ordinary().runs(AliasCommands::delete);
         group.read("ft._list", 1, "")
                 .allKeys()
                 .ordinary(Flag.JOINS_REPLIES)
@@ -56,40 +68,54 @@ public final class IndexCommands {
         group.read("ft.info", 2, "index")
                 .allKeys()
                 .ordinary()
-                .runs(call -> IndexInfo.write(call, readable(call)));
+                .runs(call -> IndexInfo.write(call, readable(call, 1), searches.cursors()));
+        group.read("ft.tagvals", 3, "index field")
+                .allKeys()
+                .ordinary()
+                .runs(IndexCommands::tagValues);
         group.read(
                         "ft.search",
                         -3,
-                        "index query [NOCONTENT] [WITHSCORES] [RETURN count [field ...]] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
+                        "index query [NOCONTENT] [WITHSCORES] [FILTER field min max] [GEOFILTER field longitude latitude radius <M | KM | MI | FT>] [RETURN count [field ...]] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
                                 + QUERY_OPTIONS)
                 .allKeys()
                 .ordinary()
-                .runs(call -> new SearchCommand(call).run());
+                .runs(call -> new SearchCommand(call, searches).run());
         group.read(
                         "ft.aggregate",
                         -3,
-                        "index query [LOAD count [field ...]] [GROUPBY count [field ...] [REDUCE function count [field] [AS name] ...]] [SORTBY count [field ...] [MAX count]] [FILTER expression] [LIMIT offset count] "
+                        "index query [LOAD count [field ...]] [GROUPBY count [field ...] [REDUCE function count [field] [AS name] ...]] [SORTBY count [field ...] [MAX count]] [APPLY expression [AS name]] [FILTER expression] [LIMIT offset count] [ADDSCORES] [WITHCOUNT] [WITHCURSOR [COUNT count] [MAXIDLE milliseconds]] "
                                 + QUERY_OPTIONS)
                 .allKeys()
                 .ordinary()
-                .runs(call -> new AggregateCommand(call).run());
+                .runs(call -> new AggregateCommand(call, searches).run());
+        var cursors = new CursorCommands(searches.cursors());
+        group.read("ft.cursor|read", -4, "index cursor [COUNT count]")
+                .allKeys()
+                .ordinary()
+                .runs(cursors::read);
+        group.read("ft.cursor|del", 4, "index cursor").allKeys().ordinary().runs(cursors::delete);
     }
 
-    /** Returns the index that the first argument names, if the client may read all its keys. */
-    static Index readable(Call call) {
-        Index index = find(call);
+    /** Returns the index that an argument names, if the client may read all its keys. */
+    static Index readable(Call call, int position) {
+        Index index = find(call, position);
         if (index == null) {
-            throw new CommandException(Text.excerpt(call.argument(1)) + ": no such index");
+            throw new CommandException(Text.excerpt(call.argument(position)) + ": no such index");
         }
         authorize(call, index.schema(), Permission.READ);
         return index;
     }
 
     /**
-     * Makes the client wait while an index lacks some keys, for at most a timeout unless that is 0.
+     * Makes the client wait while an index lacks some keys, or their entries for a field that is
+     * needed. It waits for at most a timeout, unless that is 0.
      */
-    static void awaitBuild(Index index, long timeoutMillis) {
-        if (!index.definition().isBuilt()) {
+    static void awaitBuild(Index index, Predicate<Field> isNeeded, long timeoutMillis) {
+        int built = index.definition().builtFields();
+        if (!index.definition().isBuilt()
+                && (built == 0
+                        || index.schema().fields().stream().skip(built).anyMatch(isNeeded))) {
             throw Postponed.forIndex(
                     Math.clamp(
                             timeoutMillis == 0 ? WAIT_MILLIS_MAX : timeoutMillis,
@@ -112,61 +138,94 @@ public final class IndexCommands {
         if (call.keyspace().isPartial()) {
             throw new CommandException("ERR search indexes work only in a cluster with one shard");
         }
-        if (find(call) != null) {
+        if (find(call, 1) != null) {
             throw new CommandException("Index already exists");
         }
-        define(call, call.keyspace().indexes().newId(call.database().index()), words(call, 2));
+        List<String> words = words(call, 2);
+        Schema schema = SchemaParser.parse(call.keyspace(), words);
+        var definition =
+                IndexDefinition.of(
+                        Text.of(call.argument(1)),
+                        call.keyspace().indexes().newId(call.database().index()),
+                        words);
+        define(
+                call,
+                new Index(
+                        schema.skipsScan()
+                                ? definition.withBuiltFields(IndexDefinition.ALL)
+                                : definition,
+                        schema));
     }
 
     private static void alter(Call call) {
-        Indexes.Definition old = readable(call).definition();
+        Index index = readable(call, 1);
+        IndexDefinition old = index.definition();
         if (!call.keyword(2).equals("SCHEMA") || !call.keyword(3).equals("ADD")) {
             throw Arguments.unsupported("FT.ALTER " + call.keyword(2) + " " + call.keyword(3));
         }
         List<String> added = words(call, 4);
         // The first word must begin a field, and not change the last one.
-        List<Field> fields = SchemaParser.parse(call.keyspace(), old.words()).fields();
+        List<Field> fields = index.schema().fields();
         List<String> words = Stream.concat(old.words().stream(), added.stream()).toList();
-        List<Field> extended = SchemaParser.parse(call.keyspace(), words).fields();
+        Schema schema = SchemaParser.parse(call.keyspace(), words);
+        List<Field> extended = schema.fields();
         if (extended.size() == fields.size()
                 || !extended.get(fields.size()).identifier().equals(added.getFirst())) {
             throw new CommandException(
                     "ERR SCHEMA ADD needs a field, not " + Arguments.quote(added.getFirst()));
         }
-        define(call, old.id(), words);
+        // Until a cluster's nodes are all upgraded, a definition cannot say which fields are built.
+        int built =
+                call.keyspace().allowsLayout(Layout.EXTENDED_SEARCH_VERSION)
+                        ? Math.min(old.builtFields(), fields.size())
+                        : 0;
+        define(call, new Index(old.withWords(words).withBuiltFields(built), schema));
     }
 
-    private static void define(Call call, long id, List<String> words) {
-        Schema schema = SchemaParser.parse(call.keyspace(), words);
-        authorize(call, schema, Permission.READ_WRITE);
-        new Index(new Indexes.Definition(Text.of(call.argument(1)), id, false, words), schema)
-                .beginBuild(call.database());
+    private static void define(Call call, Index index) {
+        authorize(call, index.schema(), Permission.READ_WRITE);
+        index.define(call.database());
         call.reply().ok();
     }
 
-    private static void drop(Call call) {
+    private static void drop(Call call, Cursors cursors) {
         boolean deletesKeys = call.count() == 3 && call.keyword(2).equals("DD");
         // redis-py sends an empty argument in place of DD.
         if (call.count() > 3
                 || (call.count() == 3 && !deletesKeys && call.argument(2).length > 0)) {
             throw CommandException.syntax();
         }
-        Index index = find(call);
+        Index index = find(call, 1);
         if (index == null) {
             throw new CommandException("Unknown Index name");
         }
         authorize(call, index.schema(), Permission.READ_WRITE);
-        var store = new IndexStore(call.keyspace(), index);
         if (deletesKeys) {
-            awaitBuild(index, 0);
+            awaitBuild(index, _ -> false, 0);
         }
-        call.keyspace().indexes().remove(call.database().index(), index.definition().name());
-        if (deletesKeys) {
-            store.forEachNumber(number ->
-                    KeyChanges.delete(call.database().header(store.document(number).name())));
+        if (deletesKeys
+                && call.caller().mayContinueLater()
+                && index.dropSomeKeys(call.database())) {
+            call.continueLater();
+        } else {
+            index.drop(call.database(), deletesKeys);
+            call.defer(() -> cursors.removeAll(index.definition().id()));
         }
-        store.clear();
         call.reply().ok();
+    }
+
+    private static void tagValues(Call call) {
+        Index index = readable(call, 1);
+        String name = Text.of(call.argument(2));
+        awaitBuild(index, field -> field.name().equals(name), 0);
+        try (var reader = new IndexReader(call.database(), index, new Effort(call.reply(), 0))) {
+            call.reply()
+                    .countedBulks(
+                            sink ->
+                                    Matches.forEachTag(
+                                            reader, name, tag -> sink.accept(Text.bytes(tag))),
+                            call.reply()::set);
+        }
     }
 
     private static void list(Call call) {
@@ -177,17 +236,12 @@ public final class IndexCommands {
                                 .toList());
     }
 
-    private static @Nullable Index find(Call call) {
-        String name = Text.of(call.argument(1));
-        for (Index index : Catalog.of(call.database())) {
-            if (index.definition().name().equals(name)) {
-                return index;
-            }
-        }
-        return null;
+    /** Returns the index whose name or alias an argument is, or null. */
+    static @Nullable Index find(Call call, int position) {
+        return Catalog.find(call.database(), Text.of(call.argument(position)));
     }
 
-    private static void authorize(Call call, Schema schema, Permission needed) {
+    static void authorize(Call call, Schema schema, Permission needed) {
         for (String prefix : schema.prefixes()) {
             if (!call.caller()
                     .mayUseKeys(call.command(), call.request(), Text.bytes(prefix), needed)) {

@@ -5,6 +5,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.search.index.Field;
 import dev.logkv.server.search.index.Index;
 import dev.logkv.server.search.index.IndexStore;
+import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.Totals;
 import dev.logkv.server.search.index.VectorSpace;
@@ -12,13 +13,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
 /** The reply of {@code FT.INFO}. */
 final class IndexInfo {
     /**
-     * The statistics of Redis's memory, which are nil here. Some clients read the reply by
-     * position, so they keep their places.
+     * The statistics of Redis's memory, which are 0 here. Some clients read the reply by position,
+     * so they keep their places.
      */
     private static final List<String> UNKNOWN =
             List.of(
@@ -27,14 +28,18 @@ final class IndexInfo {
 
     private IndexInfo() {}
 
-    static void write(Call call, Index index) {
+    static void write(Call call, Index index, Cursors cursors) {
         Schema schema = index.schema();
         var store = new IndexStore(call.keyspace(), index);
         Totals totals = store.totals();
         var definition = new LinkedHashMap<String, Object>();
         definition.put("key_type", schema.type().name());
         definition.put("prefixes", schema.prefixes());
-        definition.put("default_language", schema.language());
+        // As in Redis, the default is left out. Some clients compare this with their own
+        // definition.
+        if (!schema.language().equals("english")) {
+            definition.put("default_language", schema.language());
+        }
         definition.put("default_score", schema.score());
         IndexStore.Failure failure = store.lastFailure();
         var errors = new LinkedHashMap<String, Object>();
@@ -42,7 +47,7 @@ final class IndexInfo {
         errors.put("last indexing error", failure == null ? "N/A" : failure.reason());
         errors.put("last indexing error key", failure == null ? "N/A" : failure.key());
 
-        var info = new LinkedHashMap<String, @Nullable Object>();
+        var info = new LinkedHashMap<String, Object>();
         info.put("index_name", index.definition().name());
         info.put("index_options", List.of());
         info.put("index_definition", definition);
@@ -53,12 +58,19 @@ final class IndexInfo {
                         .toList());
         info.put("num_docs", totals.documents());
         info.put("max_doc_id", totals.lastNumber());
-        UNKNOWN.forEach(name -> info.put(name, null));
+        UNKNOWN.forEach(name -> info.put(name, 0L));
         info.put("hash_indexing_failures", totals.failures());
         info.put("indexing", index.definition().isBuilt() ? 0L : 1L);
         info.put("percent_indexed", index.progress(call.keyspace()));
         info.put("gc_stats", Map.of());
-        info.put("cursor_stats", Map.of());
+        info.put(
+                "cursor_stats",
+                new TreeMap<>(
+                        Map.of(
+                                "index_capacity",
+                                (long) Cursors.PER_INDEX_MAX,
+                                "index_total",
+                                cursors.count(index.definition().id(), call.now()))));
         if (!schema.hasDefaultStopWords()) {
             info.put("stopwords_list", schema.stopWords().stream().sorted().toList());
         }
@@ -71,17 +83,17 @@ final class IndexInfo {
         var properties = new LinkedHashMap<String, Object>();
         properties.put("identifier", field.identifier());
         properties.put("attribute", field.name());
-        properties.put("type", field.kind().name());
-        VectorSpace space = field.space();
-        if (space != null) {
-            properties.put("algorithm", space.algorithm());
-            properties.put("data_type", space.isDouble() ? "FLOAT64" : "FLOAT32");
-            properties.put("dim", (long) space.dimensions());
-            properties.put("distance_metric", space.metric().name());
-        } else if (field.kind() == Field.Kind.TEXT) {
-            properties.put("WEIGHT", field.weight());
-        } else if (field.kind() == Field.Kind.TAG) {
-            properties.put("SEPARATOR", field.separator());
+        properties.put("type", Kind.nameOf(field.kind().getClass()));
+        switch (field.kind()) {
+            case VectorSpace space -> {
+                properties.put("algorithm", space.algorithm());
+                properties.put("data_type", space.isDouble() ? "FLOAT64" : "FLOAT32");
+                properties.put("dim", (long) space.dimensions());
+                properties.put("distance_metric", space.metric().name());
+            }
+            case Kind.Text(double weight) -> properties.put("WEIGHT", weight);
+            case Kind.Tag(String separator) -> properties.put("SEPARATOR", separator);
+            case Kind.Numeric _, Kind.Geo _ -> {}
         }
         List<String> options = field.options().stream().map(Field.Option::name).toList();
         if (isResp3) {
@@ -94,9 +106,8 @@ final class IndexInfo {
         return flat;
     }
 
-    private static void write(ReplyBuffer reply, @Nullable Object value) {
+    private static void write(ReplyBuffer reply, Object value) {
         switch (value) {
-            case null -> reply.nil();
             case Long count -> reply.integer(count);
             case Double number -> reply.real(number);
             case List<?> list -> {

@@ -7,48 +7,59 @@ import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Index;
-import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.Stemmer;
 import dev.logkv.server.search.match.Effort;
+import dev.logkv.server.search.match.Formula;
+import dev.logkv.server.search.match.IndexReader;
 import dev.logkv.server.search.match.Matches;
-import dev.logkv.server.search.match.Scorer;
 import dev.logkv.server.search.query.Query;
 import dev.logkv.server.search.query.QueryParser;
-import dev.logkv.server.storage.Overlay;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What {@code FT.SEARCH} and {@code FT.AGGREGATE} share: the index, the query and its options. */
 final class QueryRun {
-    /** The limit for the offset and for the count of {@code LIMIT}. */
-    static final int RESULTS_MAX = 1_000_000;
-
     private final Call call;
     private final Index index;
     private final Map<String, String> parameters = new HashMap<>();
-    private int dialect = 1;
+    private final List<Query> filters = new ArrayList<>();
+    private int dialect;
     private long timeoutMillis;
     private boolean isVerbatim;
     private String language;
-    private Scorer.Formula formula = Scorer.Formula.BM25;
+    private Formula formula = Formula.BM25STD;
 
-    QueryRun(Call call) {
+    QueryRun(Call call, Searches searches) {
         this.call = call;
-        index = IndexCommands.readable(call);
+        index = IndexCommands.readable(call, 1);
+        dialect = searches.defaultDialect();
         language = index.schema().language();
     }
 
-    Schema schema() {
-        return index.schema();
+    Index index() {
+        return index;
+    }
+
+    /** Returns the language of the query's stems, or null if it has none. */
+    @Nullable String language() {
+        return isVerbatim ? null : language;
+    }
+
+    /** Adds a condition that the matches must meet besides the query. */
+    void addFilter(Query filter) {
+        filters.add(filter);
     }
 
     Map<String, String> parameters() {
         return parameters;
     }
 
-    Scorer.Formula formula() {
+    Formula formula() {
         return formula;
     }
 
@@ -64,15 +75,7 @@ final class QueryRun {
                     throw Arguments.unsupported("DIALECT " + dialect);
                 }
             }
-            case "SCORER" ->
-                    formula =
-                            switch (arguments.keyword(option)) {
-                                case "BM25", "BM25STD" -> Scorer.Formula.BM25;
-                                case "TFIDF", "TFIDF.DOCNORM" -> Scorer.Formula.TFIDF;
-                                case String other ->
-                                        throw Arguments.unsupported(
-                                                "the scorer " + Arguments.quote(other));
-                            };
+            case "SCORER" -> formula = Formula.named(arguments.keyword(option));
             case "PARAMS" -> {
                 List<String> pairs = arguments.values(option);
                 if (pairs.size() % 2 != 0) {
@@ -86,29 +89,35 @@ final class QueryRun {
         }
     }
 
-    /** Evaluates the query, and passes the matches to an action that writes the reply. */
-    void run(Consumer<Matches> action) {
+    /** Evaluates the query, and passes it and its matches to an action that writes the reply. */
+    void run(BiConsumer<Query, Matches> action) {
         var effort = new Effort(call.reply(), timeoutMillis);
-        long length = call.argument(2).length;
-        effort.spend(length / 2 + Effort.ofBytes(16 * RequestParser.heapBytes(call.request())));
-        Query query = QueryParser.parse(Text.of(call.argument(2)), parameters, dialect);
-        IndexCommands.awaitBuild(index, timeoutMillis);
-        Overlay overlay = call.keyspace().overlay();
-        overlay.begin(); // see Matches
-        try {
+        // A search that may have to wait for the build must find that out before it leaves the
+        // event loop.
+        if (index.definition().isBuilt()) {
+            effort.spend(
+                    call.argument(2).length / 2
+                            + Effort.ofBytes(16 * RequestParser.heapBytes(call.request())));
+        }
+        Query query = filtered(QueryParser.parse(Text.of(call.argument(2)), parameters, dialect));
+        IndexCommands.awaitBuild(index, query::uses, timeoutMillis);
+        try (var reader = new IndexReader(call.database(), index, effort)) {
             action.accept(
-                    new Matches(
-                            call.database(),
-                            index,
-                            query,
-                            isVerbatim ? null : new Stemmer(language),
-                            effort));
+                    query,
+                    new Matches(reader, query, isVerbatim ? null : new Stemmer(language), null));
         } catch (CacheMiss miss) {
             // Each read depends on earlier ones, so a thread of its own serves best.
-            call.reply().noteLongWork();
+            var _ = call.reply().noteLongWork();
             throw miss;
-        } finally {
-            overlay.rollBack();
         }
+    }
+
+    private Query filtered(Query query) {
+        if (filters.isEmpty()) {
+            return query;
+        } else if (query instanceof Query.Nearest(Query filter, Query.Target target, int count)) {
+            return new Query.Nearest(filtered(filter), target, count);
+        }
+        return new Query.And(Stream.concat(Stream.of(query), filters.stream()).toList());
     }
 }

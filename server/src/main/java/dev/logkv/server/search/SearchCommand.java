@@ -2,25 +2,33 @@ package dev.logkv.server.search;
 
 import dev.logkv.server.command.Call;
 import dev.logkv.server.resp.CommandException;
-import dev.logkv.server.resp.Text;
+import dev.logkv.server.search.aggregate.Steps;
 import dev.logkv.server.search.index.Arguments;
-import dev.logkv.server.search.match.IndexReader;
 import dev.logkv.server.search.match.Matches;
-import dev.logkv.server.search.match.Scorer;
 import dev.logkv.server.search.match.Top;
+import dev.logkv.server.search.query.Query;
+import dev.logkv.server.search.query.QueryParser;
+import dev.logkv.server.search.value.Column;
+import dev.logkv.server.search.value.Result;
+import dev.logkv.server.search.value.Source;
+import dev.logkv.server.search.value.Value;
 import dev.logkv.server.storage.Budget;
-import java.util.ArrayList;
+import dev.logkv.server.type.geo.Area;
+import dev.logkv.server.type.geo.Point;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of {@code FT.SEARCH}. */
 final class SearchCommand {
+
     /** A match, with the value by which it is sorted. */
-    private record Hit(long number, double score, @Nullable Value key) {}
+    private record Hit(long number, @Nullable Value key) {}
 
     private final Call call;
     private final QueryRun query;
@@ -35,9 +43,9 @@ final class SearchCommand {
     private int offset;
     private int count = 10;
 
-    SearchCommand(Call call) {
+    SearchCommand(Call call, Searches searches) {
         this.call = call;
-        query = new QueryRun(call);
+        query = new QueryRun(call, searches);
         for (var arguments = new Arguments(IndexCommands.words(call, 3)); arguments.hasNext(); ) {
             String option = arguments.keyword("FT.SEARCH");
             switch (option) {
@@ -45,7 +53,11 @@ final class SearchCommand {
                 case "WITHSCORES" -> hasScores = true;
                 case "WITHCOUNT" -> {} // the total is always exact
                 case "RETURN" -> {
-                    returned = Column.list(call.keyspace(), query.schema(), arguments.list(option));
+                    returned =
+                            Column.list(
+                                    call.keyspace(),
+                                    query.index().schema(),
+                                    arguments.list(option));
                     hasContent &= !returned.isEmpty();
                 }
                 case "SORTBY" -> {
@@ -53,16 +65,32 @@ final class SearchCommand {
                     isDescending = !arguments.accept("ASC") && arguments.accept("DESC");
                 }
                 case "LIMIT" -> {
-                    offset = arguments.count(option, QueryRun.RESULTS_MAX);
-                    count = arguments.count(option, QueryRun.RESULTS_MAX);
+                    offset = arguments.count(option, Steps.RESULTS_MAX);
+                    count = arguments.count(option, Steps.RESULTS_MAX);
                 }
+                case "FILTER" ->
+                        query.addFilter(
+                                QueryParser.parseRange(
+                                        arguments.next(option),
+                                        arguments.next(option),
+                                        arguments.next(option)));
+                case "GEOFILTER" ->
+                        query.addFilter(
+                                new Query.Near(
+                                        arguments.next(option),
+                                        new Area(
+                                                Point.of(
+                                                        arguments.number(option),
+                                                        arguments.number(option)),
+                                                arguments.number(option),
+                                                arguments.next(option))));
                 default -> query.readOption(option, arguments);
             }
         }
     }
 
     void run() {
-        query.run(matches -> {
+        query.run((_, matches) -> {
             if (sortBy != null
                     && sortBy.field() == null
                     && !matches.distanceNames().contains(sortBy.source())) {
@@ -71,22 +99,24 @@ final class SearchCommand {
                                 + Arguments.quote(sortBy.source())
                                 + " not loaded nor in schema");
             }
-            List<Hit> first = count == 0 ? List.of() : rank(matches);
-            List<Hit> page = first.subList(Math.min(offset, first.size()), first.size());
-            int parts = 1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0);
-            Budget budget = matches.reader().budget();
+            var source = new Source(matches);
+            long[] first = count == 0 ? new long[0] : rank(matches, source, (long) offset + count);
+            long[] page = Arrays.copyOfRange(first, Math.min(offset, first.length), first.length);
+            double[] scores = hasScores ? matches.scorer(query.formula()).scores(page) : null;
+            List<Column> columns = columns(matches);
+            Budget budget = source.budget();
             Result.writeAll(
                     call.reply(),
-                    matches.documents().size(),
-                    page,
-                    parts,
-                    hit -> {
+                    matches.size(),
+                    IntStream.range(0, page.length).boxed().toList(),
+                    1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0),
+                    position -> {
                         long reserved = budget.reservedBytes();
-                        var source = new Source(call.database(), matches, hit.number());
+                        long number = page[position];
                         new Result(
-                                        Text.of(source.key()),
-                                        hasScores ? hit.score() : Double.NaN,
-                                        hasContent ? content(matches, source) : null)
+                                        source.key(number),
+                                        scores == null ? Double.NaN : scores[position],
+                                        hasContent ? content(source, number, columns) : null)
                                 .writeTo(call.reply());
                         budget.unreserve(budget.reservedBytes() - reserved);
                     });
@@ -94,75 +124,67 @@ final class SearchCommand {
     }
 
     /** Returns the first matches: by {@code SORTBY}, or else by distance, or else by score. */
-    private List<Hit> rank(Matches matches) {
-        Column column =
-                sortBy != null
-                        ? sortBy
-                        : matches.isByDistance()
-                                ? column(matches.distanceNames().iterator().next())
-                                : null;
-        Scorer scorer =
-                matches.hasWords() && (hasScores || column == null)
-                        ? matches.scorer(query.formula())
-                        : null;
-        Comparator<Hit> byNumber = Comparator.comparingLong(Hit::number);
-        Comparator<Hit> byKey =
-                column == null
-                        ? (first, second) -> Double.compare(second.score(), first.score())
-                        : (first, second) -> Value.compare(first.key(), second.key(), isDescending);
-        IndexReader index = matches.reader();
+    private long[] rank(Matches matches, Source source, long end) {
+        if (sortBy == null && !matches.isByDistance()) {
+            return matches.firstByScore(query.formula(), end);
+        }
+        Column column = sortBy != null ? sortBy : column(matches.distanceNames().iterator().next());
+        long[] walked =
+                matches.distanceNames().contains(column.source())
+                        ? null
+                        : matches.firstByNumber(column.field(), isDescending, end);
+        if (walked != null) {
+            return walked;
+        }
+        Comparator<Hit> order =
+                (first, second) -> {
+                    int byKey = Value.compare(first.key(), second.key(), isDescending);
+                    return byKey != 0
+                            ? byKey
+                            : isDescending
+                                    ? Long.compare(second.number(), first.number())
+                                    : Long.compare(first.number(), second.number());
+                };
         var top =
                 new Top<>(
-                        (long) offset + count,
-                        byKey.thenComparing(isDescending ? byNumber.reversed() : byNumber),
-                        index.budget(),
+                        end,
+                        order,
+                        source.budget(),
                         hit -> hit.key() instanceof Value.Str text ? text.bytes() : 0);
-        matches.documents()
-                .forEachBlock(block -> {
-                    index.effort().spend(block.length);
-                    double[] scores =
-                            scorer == null ? new double[block.length] : scorer.scores(block);
-                    for (int i = 0; i < block.length; i++) {
-                        top.offer(
-                                new Hit(
-                                        block[i],
-                                        scores[i],
-                                        column == null
-                                                ? null
-                                                : sortKey(matches, block[i], column)));
-                    }
-                });
-        return top.drain();
+        source.effort().spend(matches.size());
+        matches.forEachBlock(block -> {
+            for (long number : block) {
+                top.offer(new Hit(number, source.sortable(number, column)));
+            }
+            return true;
+        });
+        return top.drain().stream().mapToLong(Hit::number).toArray();
     }
 
-    private @Nullable Value sortKey(Matches matches, long number, Column column) {
-        Budget budget = matches.reader().budget();
-        long reserved = budget.reservedBytes();
-        Value key = new Source(call.database(), matches, number).typed(column);
-        budget.unreserve(budget.reservedBytes() - reserved);
-        return column.sortKey(key);
+    private List<Column> columns(Matches matches) {
+        return returned != null
+                ? returned
+                : Stream.concat(
+                                matches.distanceNames().stream().map(this::column),
+                                Stream.ofNullable(sortBy))
+                        .toList();
     }
 
-    private Map<String, Value> content(Matches matches, Source source) {
-        var columns = new ArrayList<Column>();
-        if (returned == null) {
-            matches.distanceNames().forEach(name -> columns.add(column(name)));
-            Optional.ofNullable(sortBy).ifPresent(columns::add);
-        }
+    private Map<String, Value> content(Source source, long number, List<Column> columns) {
         var values = new LinkedHashMap<String, Value>();
-        for (Column column : returned == null ? columns : returned) {
-            Value value = source.stored(column);
+        for (Column column : columns) {
+            Value value = source.stored(number, column);
             if (value != null && values.putIfAbsent(column.name(), value) == null) {
-                matches.reader().budget().reserve(value.bytes());
+                source.budget().reserve(value.bytes());
             }
         }
         if (returned == null) {
-            source.addAll(values);
+            source.addAll(number, values);
         }
         return values;
     }
 
     private Column column(String name) {
-        return Column.of(call.keyspace(), query.schema(), name, name);
+        return Column.of(call.keyspace(), query.index().schema(), name, name);
     }
 }

@@ -79,7 +79,9 @@ class ServerCostTest {
         assertThat(
                         table.all().stream()
                                 .filter(Command::usesOnlyItsCall)
-                                .filter(command -> !counted.contains(command))
+                                // A request cannot name a cursor, whose id is random.
+ .filter(command -> !command.name().startsWith("ft.cursor"))
+ .filter(command -> !counted.contains(command))
                                 .map(Command::usage))
                 .as(
                         "commands without a request that runs in a pipeline. Add a request for each to its"

@@ -119,12 +119,12 @@ class LayoutTest {
             Bucket state = server.store().bucket(Layout.STATE);
             state.put(
                     Text.bytes("layout"),
-                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 5).array());
+                    ByteBuffer.wrap(state.get(Text.bytes("layout"))).putInt(8, 6).array());
         }
 
         assertThatThrownBy(() -> start(directory, NOW))
                 .isInstanceOf(LogKVException.UnsupportedFormat.class)
-                .hasMessageContaining("version 5");
+                .hasMessageContaining("version 6");
     }
 
     private static void fill(RespClient client) {

@@ -7,25 +7,35 @@ import dev.logkv.LogKV;
 import dev.logkv.Range;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.server.LogKVServer;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.search.index.Stemmer;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.testkit.RespClient;
 import java.io.IOException;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the layout of search indexes. {@link #main} wrote the golden store. */
+/** Tests the layout of search indexes. {@link #main} wrote the newest golden store. */
 class SearchLayoutTest {
+    /** Just enough vectors to get codes. */
+    private static final int VECTORS = 1024;
+
     @TempDir Path directory;
 
     public static void main(String[] args) throws IOException {
         Path store = Files.createTempDirectory("golden");
-        write(store);
+        writeExtended(store);
         GoldenArchive.pack(store, Path.of(args[0]));
     }
 
@@ -65,6 +75,90 @@ class SearchLayoutTest {
         assertThat(entries("new"))
                 .isEqualTo(entries("golden"))
                 .contains("0000000000000001" + "010000" + "72656400" + "0000000000000001" + "=");
+    }
+
+    @Test
+    void goldenStore_ofVersion5_isSearchedAndMaintained() throws IOException {
+        GoldenArchive.unpack("server-5-search.zip", directory);
+
+        try (LogKVServer server = LayoutTest.start(directory, TestServer.START_MILLIS);
+                RespClient client = new RespClient(server.address())) {
+            assertThat(client.run("FT.SEARCH live * GEOFILTER g 7 7 1 km LIMIT 0 0"))
+                    .isEqualTo("[:" + VECTORS / 8 + "]");
+            assertThat(
+                            client.call(
+                                    "FT.SEARCH",
+                                    "live",
+                                    "*=>[KNN 1 @v $v]",
+                                    "NOCONTENT",
+                                    "PARAMS",
+                                    2,
+                                    "v",
+                                    vector(77)))
+                    .isEqualTo("[:1, k77]");
+            IntStream.range(0, VECTORS).forEach(i -> client.run("DEL k" + i));
+            assertThat(server.store().bucket(Layout.SCORES).first()).isNull();
+        }
+    }
+
+    /** The codes are among these entries, so this also pins their rotation. */
+    @Test
+    void entries_ofANewStoreOfVersion5_equalTheGoldenOnes() throws IOException {
+        GoldenArchive.unpack(
+                "server-5-search.zip", Files.createDirectory(directory.resolve("golden")));
+        writeExtended(directory.resolve("new"));
+
+        assertThat(entries("new")).isEqualTo(entries("golden"));
+    }
+
+    /**
+     * Stored stems depend on Lucene's stemmers. If a release of Lucene changes one, indexes in its
+     * language must be built again.
+     */
+    @Test
+    void stems_inEachLanguage_areThoseOfStoredIndexes() {
+        String words =
+                "generously nationalities häusern aufeinanderfolgenden continuellement chiquitos abbandonarlo lichamelijke "
+                        + "kärlekens havnedistrikterne edeltäjiinsä házaikban boatos abstractizare kitaplarımızdan pembelajaran "
+                        + "važiuojančiais etxeetako bhfuinneog gradovima gironines важнейшими ανθρώπων الكتابات լեզուներում लड़कियों மரங்களில் קינדער";
+        var digests = new TreeMap<String, Integer>();
+        for (String language : Stemmer.LANGUAGES) {
+            var stemmer = new Stemmer(language);
+            digests.put(
+                    language,
+                    Stream.of(words.split(" "))
+                            .map(word -> stemmer.stem(Text.utf8(word)))
+                            .toList()
+                            .hashCode());
+        }
+
+        assertThat(digests.toString())
+                .isEqualTo(
+                        "{arabic=-718431333, armenian=95542660, basque=-1284539526, catalan=-447146188, danish=-1117140931, dutch=947985300, english=-1429287812, finnish=-581469411, french=354589604, german=1055135969, greek=625911076, hindi=1947086638, hungarian=1765930421, indonesian=288497368, irish=-581369442, italian=-1674313110, lithuanian=448681580, nepali=-1925507754, norwegian=-1199645925, portuguese=-1877039471, romanian=806030915, russian=1185975733, serbian=-1892426597, spanish=454550925, swedish=857347069, tamil=1243815257, turkish=1976198263, yiddish=-1578868166}");
+    }
+
+    private static void writeExtended(Path store) {
+        try (LogKVServer server = LayoutTest.start(store, TestServer.START_MILLIS);
+                RespClient client = new RespClient(server.address())) {
+            client.run(
+                    "FT.CREATE i SKIPINITIALSCAN SCHEMA g GEO v VECTOR HNSW 6 TYPE FLOAT32 DIM 65 DISTANCE_METRIC L2");
+            client.run("FT.ALIASADD live i");
+            IntStream.range(0, VECTORS)
+                    .forEach(i ->
+                            client.send("HSET", "k" + i, "g", i % 8 + "," + i % 8, "v", vector(i)));
+            client.read(VECTORS);
+            // Each document has three entries, and the codes fill 33 chunks.
+            client.runUntil(
+                    "PING",
+                    _ ->
+                            server.store().bucket(Layout.SCORES).stream(Range.all()).count()
+                                    == 3 * VECTORS + 33);
+        }
+    }
+
+    private static byte[] vector(int number) {
+        ByteBuffer bytes = ByteBuffer.allocate(65 * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return bytes.putFloat(number % 65 * Float.BYTES, number + 1).array();
     }
 
     private List<String> entries(String name) {

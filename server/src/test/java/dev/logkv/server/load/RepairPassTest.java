@@ -76,8 +76,10 @@ class RepairPassTest {
             serve(
                     db,
                     client -> {
-                        client.run("FT.CREATE i SCHEMA t TAG");
-                        IntStream.range(0, 10).forEach(i -> client.run("HSET k" + i + " t a"));
+                        client.run("FT.CREATE i SCHEMA t TAG g GEO");
+                        client.run("FT.ALIASADD live i");
+                        IntStream.range(0, 10)
+                                .forEach(i -> client.run("HSET k" + i + " t a g 1,2"));
                     });
             db.bucket(Layout.KEYS).delete(db.bucket(Layout.KEYS).first().key());
             db.bucket(Layout.SCORES).deleteRange(Range.all());
@@ -87,7 +89,9 @@ class RepairPassTest {
             serve(
                     db,
                     client ->
-                            assertThat(client.run("FT.SEARCH i @t:{a} LIMIT 0 0"))
+                            assertThat(
+                                            client.run(
+                                                    "FT.SEARCH live @t:{a} GEOFILTER g 1 2 5 m LIMIT 0 0"))
                                     .isEqualTo("[:9]"));
         }
     }

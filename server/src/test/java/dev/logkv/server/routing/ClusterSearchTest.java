@@ -6,6 +6,7 @@ import dev.logkv.server.spi.Topology;
 import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.testkit.RespClient;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -40,6 +41,42 @@ class ClusterSearchTest {
     }
 
     @Test
+    void aliasesAndGeoFields_besideAnOlderNode_areRefusedWhileIndexesWork() {
+        node.cluster().configure(Topology.FORMAT, "4").join();
+        node.cluster().setFormatMax(4);
+        node.expect(CREATE, "+OK");
+        node.expect("FT.ALTER i SCHEMA ADD n NUMERIC", "+OK");
+
+        assertThat(node.run("FT.ALIASADD a i"))
+                .contains("first alias, geo field", "all nodes are upgraded");
+        assertThat(node.run("FT.ALTER i SCHEMA ADD g GEO")).contains("all nodes are upgraded");
+
+        node.cluster().setFormatMax(5);
+        node.expect("FT.ALIASADD a i", "+OK");
+        assertThat(node.cluster().topology().format()).isEqualTo(5);
+    }
+
+    @Test
+    void dropWithKeys_whoseStepFailsToCommit_repliesWithTheErrorAndKeepsTheIndex()
+            throws InterruptedException {
+        node.cluster().raiseFormat(5).join();
+        node.run(CREATE);
+        node.run(
+                IntStream.range(0, 1100)
+                        .mapToObj(i -> "HSET k" + i + " t a")
+                        .toArray(String[]::new));
+        node.replica(0).holdNextCommit();
+        RespClient client = node.send("FT.DROPINDEX i DD", "PING");
+        node.replica(0).awaitCommit().fail(false);
+
+        assertThat(client.read()).startsWith("-");
+        assertThat(client.read()).isEqualTo("+PONG");
+        node.expect("FT.SEARCH i @t:{a} LIMIT 0 0", "[:1100]");
+        node.expect("FT.DROPINDEX i DD", "+OK");
+        node.expect("DBSIZE", ":0");
+    }
+
+    @Test
     void split_whileAnIndexExists_isRefused() {
         node.expect(CREATE, "+OK");
         assertThat(node.cluster().observer().objectionToSplit()).contains("FT.DROPINDEX");
@@ -61,10 +98,10 @@ class ClusterSearchTest {
 
     @Test
     void search_onAFollower_isRedirectedUnlessReadOnly() {
-        node.run(CREATE, "HSET k t a");
+        node.run(CREATE, "HSET k t a", "FT.ALIASADD live i");
         node.cluster().setLeader(0, FakeCluster.OTHER);
 
         assertThat(node.run("FT.SEARCH i *")).startsWith("-MOVED");
-        assertThat(node.run("READONLY", "FT.SEARCH i @t:{a}")).isEqualTo("[:1, k, [t, a]]");
+        assertThat(node.run("READONLY", "FT.SEARCH live @t:{a}")).isEqualTo("[:1, k, [t, a]]");
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,8 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SearchModelTest {
     private static final List<String> TAGS = List.of("red", "Rose", "blue", "a b", "x\1y");
     private static final List<String> WORDS = List.of("cat", "car", "dog", "sun", "sea", "elk");
+    private static final Pattern GROUP = Pattern.compile("\\[tag, ([^,]*), sum, (-?\\d+)]");
     private static final String FIELDS =
-            "#t AS t TAG SEPARATOR , INDEXMISSING #n AS n NUMERIC #w AS w TEXT #v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
+            "#t AS t TAG SEPARATOR , INDEXMISSING #n AS n NUMERIC #w AS w TEXT #g AS g GEO #v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2";
 
     /** A key's fields, and the times at which it and they expire. */
     private record Doc(Map<String, String> fields, Map<String, Long> deadlines) {
@@ -85,7 +87,7 @@ class SearchModelTest {
     private void write() {
         String key = key();
         Doc doc = docs.get(key);
-        String field = pick(List.of("t", "n", "w", "v"));
+        String field = pick(List.of("t", "n", "w", "g", "v"));
         int choice = doc == null ? 0 : random.nextInt(100);
         if (choice < 20) {
             replace(key);
@@ -141,7 +143,7 @@ class SearchModelTest {
                 .read(2);
         var doc = new Doc(new HashMap<>(), new HashMap<>());
         docs.put(key, doc);
-        Stream.of("t", "n", "w", "v")
+        Stream.of("t", "n", "w", "g", "v")
                 .filter(_ -> random.nextInt(6) > 0)
                 .forEach(field -> set(key, doc, field));
     }
@@ -151,6 +153,11 @@ class SearchModelTest {
                 switch (field) {
                     case "t" -> several(TAGS, 2, ",");
                     case "w" -> several(WORDS, 5, " ");
+                    case "g" ->
+                            Math.floorMod(random.nextInt(41) + 340, 360)
+                                    - 180
+                                    + ",0"; // around the date line
+
                     default -> Integer.toString(random.nextInt(41) - 20);
                 };
         doc.fields().put(field, value);
@@ -182,9 +189,91 @@ class SearchModelTest {
         List<String> sorted = search(clause.text(), "SORTBY", "n", "LIMIT", "0", "9999");
         assertThat(sorted.stream().sorted().toList()).as(clause.text()).isEqualTo(matching);
         assertThat(sorted.stream().map(key -> docs.get(key).number("n")).toList()).isSorted();
+        assertThat(page(clause.text()))
+                .as(clause.text())
+                .isEqualTo(sorted.stream().skip(1).limit(2).toList());
+        assertThat(sumsByTag(clause.text())).as(clause.text()).isEqualTo(sumsByTag(matching));
         assertThat(distances(search("(" + clause.text() + ")=>[KNN 5 @v $origin]")))
                 .as(clause.text())
                 .isEqualTo(distances(matching).stream().sorted().limit(5).toList());
+    }
+
+    /**
+     * Returns the second and the third match by their numbers, which a walk along the index may
+     * find.
+     */
+    private List<String> page(String query) {
+        List<String> reply =
+                server.client()
+                        .list(
+                                command(
+                                        "FT.SEARCH",
+                                        query,
+                                        "NOCONTENT",
+                                        "SORTBY",
+                                        "n",
+                                        "LIMIT",
+                                        "1",
+                                        "2"));
+        return reply.subList(1, reply.size());
+    }
+
+    /** Reads an aggregation through a cursor, in pages of two groups. */
+    private Map<String, String> sumsByTag(String query) {
+        var sums = new TreeMap<String, String>();
+        String reply =
+                server.client()
+                        .call(
+                                command(
+                                        "FT.AGGREGATE",
+                                        query,
+                                        "FILTER",
+                                        "exists(@t) && exists(@n)",
+                                        "APPLY",
+                                        "split(lower(@t))",
+                                        "AS",
+                                        "tag",
+                                        "APPLY",
+                                        "2 * @n + 1",
+                                        "AS",
+                                        "m",
+                                        "GROUPBY",
+                                        "1",
+                                        "@tag",
+                                        "REDUCE",
+                                        "SUM",
+                                        "1",
+                                        "@m",
+                                        "AS",
+                                        "sum",
+                                        "WITHCURSOR",
+                                        "COUNT",
+                                        "2"));
+        while (true) {
+            GROUP.matcher(reply)
+                    .results()
+                    .forEach(
+                            group -> assertThat(sums.put(group.group(1), group.group(2))).isNull());
+            String id = reply.substring(reply.lastIndexOf(':') + 1, reply.length() - 1);
+            if (id.equals("0")) {
+                return sums;
+            }
+            reply = server.run("FT.CURSOR READ i " + id);
+        }
+    }
+
+    private Map<String, String> sumsByTag(List<String> matching) {
+        var sums = new TreeMap<String, Long>();
+        matching.stream()
+                .map(docs::get)
+                .filter(doc -> doc.fields().containsKey("n"))
+                .forEach(doc ->
+                        doc.split("t", ",")
+                                .forEach(tag ->
+                                        sums.merge(
+                                                tag, 2 * (long) doc.number("n") + 1, Long::sum)));
+        return sums.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, sum -> sum.getValue().toString()));
     }
 
     private List<Double> distances(List<String> found) {
@@ -198,22 +287,22 @@ class SearchModelTest {
         List<String> reply =
                 server.client()
                         .list(
-                                Stream.concat(
-                                                Stream.of(
-                                                        "FT.SEARCH",
-                                                        "i",
-                                                        query,
-                                                        "NOCONTENT",
-                                                        "DIALECT",
-                                                        "2",
-                                                        "PARAMS",
-                                                        "2",
-                                                        "origin",
-                                                        vector(0)),
-                                                Stream.of(options))
-                                        .toArray());
+                                command(
+                                        "FT.SEARCH",
+                                        query,
+                                        Stream.concat(Stream.of("NOCONTENT"), Stream.of(options))
+                                                .toArray(String[]::new)));
         assertThat(reply.getFirst()).isEqualTo(":" + (reply.size() - 1));
         return reply.subList(1, reply.size());
+    }
+
+    private static Object[] command(String name, String query, String... options) {
+        return Stream.concat(
+                        Stream.of(
+                                name, "i", query, "DIALECT", "2", "PARAMS", "2", "origin",
+                                vector(0)),
+                        Stream.of(options))
+                .toArray();
     }
 
     private Clause clause(int depth) {
@@ -221,7 +310,7 @@ class SearchModelTest {
         String word = pick(WORDS);
         int low = random.nextInt(41) - 20;
         int width = random.nextInt(random.nextBoolean() ? 3 : 40);
-        return switch (random.nextInt(depth == 0 ? 8 : 16)) {
+        return switch (random.nextInt(depth == 0 ? 12 : 24)) {
             case 0 -> new Clause("@t:{" + tag + "}", doc -> doc.split("t", ",").contains(tag));
             case 1 ->
                     new Clause(
@@ -249,7 +338,34 @@ class SearchModelTest {
                     new Clause(
                             "@v:[VECTOR_RANGE " + width + " $origin]=>{$YIELD_DISTANCE_AS: d}",
                             doc -> Math.pow(doc.number("v"), 2) <= width);
-            case 8, 9 -> {
+            case 8 ->
+                    new Clause(
+                            "@t:{*e | *x\1*}",
+                            doc ->
+                                    doc.split("t", ",").stream()
+                                            .anyMatch(each ->
+                                                    each.endsWith("e") || each.contains("x\1")));
+            case 9 ->
+                    new Clause(
+                            "*" + word.charAt(1) + "*",
+                            doc -> doc.fields().getOrDefault("w", "").indexOf(word.charAt(1)) >= 0);
+            case 10 ->
+                    new Clause(
+                            "%caw%=>{$weight: 2}",
+                            doc ->
+                                    doc.split("w", " ").stream()
+                                            .anyMatch(each -> each.startsWith("ca")));
+            // A degree of the equator has 111.226 km.
+            case 11 ->
+                    new Clause(
+                            "@g:[180 0 " + (width + 0.5) * 111.226 + " km]",
+                            doc ->
+                                    doc.split("g", ",").stream()
+                                            .limit(1)
+                                            .anyMatch(east ->
+                                                    180 - Math.abs(Integer.parseInt(east))
+                                                            <= width));
+            case 12, 13, 14 -> {
                 Clause part = clause(depth - 1);
                 yield new Clause("-" + part.text(), part.test().negate());
             }

@@ -47,7 +47,7 @@ class SearchTest {
             textBlock =
                     """
                     2; cat;                      k2 k1
-                    2; run;                      k1 k2
+                    2; run;                      k2 k1
                     2; "runs";                   k2
                     2; "cat sleeps";             k1
                     2; "sleeps cat";             ``
@@ -58,7 +58,7 @@ class SearchTest {
                     2; e\\-mail;                 k3
                     2; @title|body:cat;          k2 k1
                     2; @t:{a} ~runs;             k1
-                    2; @t:{"C-D" | a};           k1 k3
+                    2; @t:{"C-D" | a};           k3 k1
                     2; @n:[-inf (1];             k3
                     2; @n:[(-inf +inf];          k1 k2
                     2; @n>=2;                    k2
@@ -69,6 +69,16 @@ class SearchTest {
                     1; -sleeps cat;              k2 k3
                     2; @t:{a} | @t:{b} @n:[2 2]; k1 k2
                     1; @t:{a} | @t:{b} @n:[2 2]; k2
+                    2; *ing;                     k1
+                    1; @body:*og* after;         k2
+                    2; "dogs_"*;                 k2
+                    2; @t:{*\\-d | *x*};         k3
+                    2; @t:{*"-"*};               k3
+                    2; %cot%;                    k2 k1
+                    2; %%ecoles%%;               k3
+                    2; %ecoles%;                 ``
+                    2; @title:"A" @t:{b};        ``
+                    2; @title:cat | @body:cat => { $weight: 9 }; k1 k2
                     """)
     void search_query_matchesInOrder(int dialect, String query, String keys) {
         assertThat(
@@ -96,15 +106,25 @@ class SearchTest {
                     FT.SEARCH x *;                                x: no such index
                     FT.DROPINDEX x;                               Unknown Index name
                     FT.CREATE i SCHEMA a TAG;                     Index already exists
-                    FT.CREATE x SCHEMA a GEO;                     'GEO' is not supported
-                    FT.CREATE x SKIPINITIALSCAN SCHEMA a TAG;     'SKIPINITIALSCAN' is not supported
+                    FT.CREATE x SCHEMA a GEOSHAPE;                'GEOSHAPE' is not supported
                     FT.CREATE x SCHEMA a TAG a TEXT;              Duplicate field
                     FT.CREATE x ON JSON SCHEMA $[ TAG;            ERR
                     FT.CREATE x PREFIX 9 a SCHEMA a TAG;          PREFIX must be
                     FT.ALTER i SCHEMA ADD SORTABLE z TAG;         needs a field
                     FT.SEARCH i (cat;                             Syntax error at offset 4
-                    FT.SEARCH i %cat%;                            fuzzy
-                    FT.SEARCH i *at;                              suffix
+                    FT.SEARCH i %%%cat%%%;                        more than two edits
+                    FT.SEARCH i %cat;                             expected %
+                    FT.SEARCH i cat=>{$slop:1};                   'slop' is not supported
+                    FT.SEARCH i cat=>{$weight:-1};                not negative
+                    FT.SEARCH i * GEOFILTER n 1 2 3 km;           Expected a GEO field
+                    FT.SEARCH i * GEOFILTER n 1 89 3 km;          invalid longitude,latitude
+                    FT.SEARCH i * GEOFILTER n 1 2 0 km;           radius
+                    FT.SEARCH i * GEOFILTER n 1 2 3 yd;           unsupported unit
+                    FT.TAGVALS i n;                               Expected a TAG field
+                    FT.ALIASADD i i;                              existing index name
+                    FT.ALIASADD a x;                              Unknown index name
+                    FT.ALIASDEL i;                                Alias does not exist
+                    FT.CONFIG SET DEFAULT_DIALECT 3;              between 1 and 2
                     FT.SEARCH i @nope:{a};                        Unknown field
                     FT.SEARCH i @n:{a};                           Expected a TAG field
                     FT.SEARCH i @n:[nan,1];                       is not a number
@@ -114,8 +134,7 @@ class SearchTest {
                     FT.SEARCH i * DIALECT 3;                      DIALECT 3 is not supported
                     FT.SEARCH i * LIMIT 0 1000001;                LIMIT must be
                     FT.SEARCH i * SORTBY nope;                    not loaded nor in schema
-                    FT.AGGREGATE i * APPLY 1 AS x;                'APPLY' is not supported
-                    FT.AGGREGATE i * FILTER upper(@t);            'upper' is not supported
+                    FT.AGGREGATE i * APPLY matched_terms();       'matched_terms' is not supported
                     FT.AGGREGATE i * GROUPBY 1 @t FILTER @n>1;    not loaded nor in schema
                     """)
     void command_thatIsNotValid_failsAndChangesNothing(String command, String error) {
@@ -128,13 +147,8 @@ class SearchTest {
 
     @Test
     void search_pastALimit_fails() {
-        call(
-                "HSET",
-                "k4",
-                "body",
-                IntStream.range(0, 1001).mapToObj(i -> "ab" + i).collect(Collectors.joining(" ")));
-
-        assertThat(call("FT.SEARCH", "i", "ab*")).contains("more than 1000 words");
+        assertThat(call("FT.SEARCH", "i", "%" + "a".repeat(101) + "%"))
+                .contains("more than 100 bytes");
         assertThat(call("FT.SEARCH", "i", "(".repeat(100_000))).contains("nested at most");
         assertThat(call("FT.SEARCH", "i", "x ".repeat(20_001))).contains("at most 20000 terms");
         assertThat(call("FT.SEARCH", "i", "$p ".repeat(20), "PARAMS", 2, "p", "x".repeat(60_000)))
@@ -157,17 +171,161 @@ class SearchTest {
                 "%[+attributes, [], +format, +STRING, +results, [%[+id, k2, +extra_attributes, %[n, 2], +values, []]], +total_results, :1, +warning, []]");
     }
 
+    /** The scores are those that Redis 8 gives for these documents. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    text ~more;  0.7942396779178669; 0.203092367479523
+                    text | ~more; 0.7942396779178669; 0.203092367479523
+                    *;           1.1139240529250303; 0.9072164933249958
+                    """)
+    void search_withScores_givesThoseOfRedis(String query, double first, double second) {
+        server.run("FT.CREATE j PREFIX 1 j SCHEMA title TEXT");
+        call("HSET", "j1", "title", "some text here");
+        call("HSET", "j2", "title", "some text more words here");
+
+        List<String> reply =
+                server.client().list("FT.SEARCH", "j", query, "WITHSCORES", "NOCONTENT");
+
+        assertThat(Double.parseDouble(reply.get(2))).isCloseTo(first, offset(1e-12));
+        assertThat(Double.parseDouble(reply.get(4))).isCloseTo(second, offset(1e-12));
+    }
+
     @Test
-    void search_withScores_givesBm25() {
-        // One of three documents has the word once, in a title of 2 words. The mean is 1.
-        double expected = 5 * Math.log(1 + 2.5 / 1.5) * 2.2 / (1 + 1.2 * (0.25 + 0.75 * 2));
+    void search_withParameters_unescapesThemAndMatchesInfixes() {
+        assertThat(call("FT.SEARCH", "i", "@t:{$p}", "NOCONTENT", "PARAMS", 2, "p", "c\\-d"))
+                .isEqualTo("[:1, k3]");
+        assertThat(call("FT.SEARCH", "i", "@body:$p", "NOCONTENT", "PARAMS", 2, "p", "E\\-mail"))
+                .isEqualTo("[:1, k3]");
+        assertThat(call("FT.SEARCH", "i", "*$p*", "NOCONTENT", "PARAMS", 2, "p", "LEEP"))
+                .isEqualTo("[:1, k1]");
+    }
+
+    @Test
+    void phrase_withALineBreak_matchesWhetherEscapedOrNot() {
+        call("HSET", "k4", "body", "first\nsecond");
+        call("HSET", "k5", "body", "first\\\nsecond");
+
+        assertThat(call("FT.SEARCH", "i", "\"first\nsecond\"", "NOCONTENT")).isEqualTo("[:1, k4]");
+        assertThat(call("FT.SEARCH", "i", "\"first\\\nsecond\"", "NOCONTENT"))
+                .contains(":2", "k4", "k5");
+    }
+
+    @Test
+    void pattern_thatMatchesThousandsOfWords_findsAllDocuments() {
+        IntStream.range(0, 1500)
+                .forEach(i -> server.client().send("HSET", "k-" + i, "body", "ab" + i));
+        server.client().read(1500);
+
+        server.expect("FT.SEARCH i ab* LIMIT 0 0", "[:1500]");
+        server.expect("FT.SEARCH i *99 LIMIT 0 0", "[:15]");
+        assertThat(server.run("FT.SEARCH i *b* NOCONTENT LIMIT 1499 1")).startsWith("[:1500, k-");
+    }
+
+    @Test
+    void tag_thatIsShortenedInTheIndex_isMatchedAndListedWhole() {
+        String tag = "x".repeat(600) + "end";
+        call("HSET", "k4", "t", tag);
+
+        server.expect("FT.SEARCH i @t:{*end} NOCONTENT", "[:1, k4]");
+        server.expect("FT.SEARCH i @t:{*xe*} RETURN 1 t", "[:1, k4, [t, " + tag + "]]");
+        server.expect("FT.TAGVALS i t", "[a, b, c-d, " + tag + "]");
+    }
+
+    @Test
+    void geoField_isSearchedByRadius_andRefusesOtherValues() {
+        server.run("FT.CREATE j ON JSON SCHEMA $.at AS at GEO $.n AS n NUMERIC");
+        server.run("JSON.SET oslo $ {\"at\":\"10.75,59.91\",\"n\":1}");
+        server.run("JSON.SET both $ {\"at\":[\"12.5,41.9\",\"10.7,59.9\"],\"n\":2}");
+        server.run("JSON.SET pole $ {\"at\":\"0,90\"}");
+        server.run("JSON.SET text $ {\"at\":\"Oslo\"}");
 
         assertThat(
-                        Double.parseDouble(
-                                server.client()
-                                        .list("FT.SEARCH", "i", "dogs", "VERBATIM", "WITHSCORES")
-                                        .get(2)))
-                .isCloseTo(expected, offset(1e-9));
+                        call(
+                                "FT.SEARCH",
+                                "j",
+                                "@at:[$x 59.9 5 $unit]",
+                                "NOCONTENT",
+                                "PARAMS",
+                                4,
+                                "x",
+                                10.7,
+                                "unit",
+                                "KM"))
+                .isEqualTo("[:2, oslo, both]");
+        server.expect("FT.SEARCH j * NOCONTENT GEOFILTER at 12.5 41.9 1 mi", "[:1, both]");
+        server.expect(
+                "FT.SEARCH j * NOCONTENT GEOFILTER at 10.7 59.9 5 km FILTER n -inf (2",
+                "[:1, oslo]");
+        assertThat(server.run("FT.INFO j")).contains("type, GEO", "hash_indexing_failures, :2");
+    }
+
+    @Test
+    void alias_standsForItsIndex_untilItIsMovedOrDropped() {
+        server.run("FT.CREATE j PREFIX 1 j SCHEMA t TAG");
+        server.expect("FT.ALIASADD live i", "+OK");
+        server.expect("FT.ALIASADD live j", "-Alias already exists");
+        server.expect("FT.CREATE live SCHEMA t TAG", "-Index already exists");
+        server.expect("FT.ALTER live SCHEMA ADD more TAG", "+OK");
+        server.restart();
+        server.expect("FT.SEARCH live * LIMIT 0 0", "[:3]");
+        server.expect("FT._LIST", "[i, j]");
+
+        server.expect("FT.ALIASUPDATE live j", "+OK");
+        server.expect("FT.ALIASUPDATE live j", "+OK");
+        assertThat(server.run("FT.INFO live")).startsWith("[index_name, j,");
+
+        server.expect("FT.DROPINDEX j", "+OK");
+        server.expect("FT.ALIASDEL live", "-Alias does not exist");
+    }
+
+    @Test
+    void alias_ofAnIndexThatAUserCannotWrite_isNotMovedByThatUser() {
+        server.run("FT.CREATE j PREFIX 1 j SCHEMA t TAG");
+        server.run("FT.ALIASADD live i");
+        server.run("ACL SETUSER u on nopass +@search ~j*");
+        server.run("AUTH u any");
+
+        for (String command :
+                List.of(
+                        "FT.ALIASUPDATE live j",
+                        "FT.ALIASDEL live",
+                        "FT.ALIASADD own i",
+                        "FT.SEARCH live *",
+                        "FT.TAGVALS live t")) {
+            assertThat(server.run(command)).startsWith("-NOPERM");
+        }
+    }
+
+    @Test
+    void create_withSkipInitialScan_indexesOnlyLaterWrites() {
+        server.expect("FT.CREATE j SKIPINITIALSCAN SCHEMA t TAG", "+OK");
+        server.run("HSET k2 other 1");
+
+        server.expect("FT.SEARCH j @t:{b} NOCONTENT", "[:1, k2]");
+    }
+
+    @Test
+    void defaultDialect_onceSet_appliesToQueriesThatNameNone() {
+        server.expect("FT.CONFIG GET default_dialect", "[[DEFAULT_DIALECT, 1]]");
+        assertThat(call("FT.SEARCH", "i", "@title:cat after", "NOCONTENT")).isEqualTo("[:0]");
+
+        server.expect("FT.CONFIG SET DEFAULT_DIALECT 2", "+OK");
+
+        assertThat(call("FT.SEARCH", "i", "@title:cat after", "NOCONTENT")).isEqualTo("[:1, k2]");
+        server.expect("CONFIG GET search-default-dialect", "[search-default-dialect, 2]");
+        server.run("HELLO 3");
+        server.expect("FT.CONFIG GET DEF*", "%[DEFAULT_DIALECT, 2]");
+    }
+
+    @Test
+    void info_hasNoNilAndOmitsTheDefaultLanguage() {
+        server.run("FT.CREATE j LANGUAGE German SCHEMA t TEXT");
+
+        assertThat(server.run("FT.INFO i")).doesNotContain("nil", "default_language");
+        assertThat(server.run("FT.INFO j")).contains("default_language, german");
     }
 
     @ParameterizedTest
@@ -246,7 +404,7 @@ class SearchTest {
     void write_withAValueThatDoesNotFit_isStoredButNotIndexed() {
         server.expect("HSET k1 n many", ":0");
 
-        server.expect("FT.SEARCH i * NOCONTENT", "[:2, k2, k3]");
+        server.expect("FT.SEARCH i * NOCONTENT", "[:2, k3, k2]");
         assertThat(server.run("FT.INFO i"))
                 .contains(
                         "num_docs, :2",
@@ -342,12 +500,13 @@ class SearchTest {
         List.of(
                         "MULTI",
                         "FT.ALTER i SCHEMA ADD late NUMERIC",
-                        "FT.SEARCH i *",
+                        "FT.SEARCH i @late:[0,1]",
                         "CLIENT PAUSE 600000 WRITE")
                 .forEach(server::run);
         assertThat(server.run("EXEC")).contains("still being built");
         assertThat(server.run("FT.INFO i")).contains("indexing, :1");
-        assertThat(server.run("FT.SEARCH i * TIMEOUT 1")).contains("still being built");
+        assertThat(server.run("FT.SEARCH i -@late:[0,1] TIMEOUT 1")).contains("still being built");
+        server.expect("FT.SEARCH i @t:{b} NOCONTENT SORTBY late DESC", "[:2, k2, k1]");
 
         server.restart();
 

@@ -6,6 +6,7 @@ import dev.logkv.server.ServerOptions;
 import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.spi.BackupState;
 import dev.logkv.server.spi.Cluster;
+import dev.logkv.server.spi.Cluster.Publication;
 import dev.logkv.server.spi.NodeAddress;
 import dev.logkv.server.spi.Topology;
 import java.util.Arrays;
@@ -34,7 +35,7 @@ public class FakeCluster implements Cluster {
     private final Map<String, String> settings = new ConcurrentHashMap<>();
     private final List<Publication> published = new CopyOnWriteArrayList<>();
     private volatile Topology topology;
-    private int formatMax = Layout.SEARCH_VERSION;
+    private int formatMax = Layout.EXTENDED_SEARCH_VERSION;
     private volatile Observer observer;
     private volatile boolean closed;
 

@@ -97,19 +97,28 @@ public final class ConfigCommands {
         for (int i = 2; i < call.count(); i += 2) {
             Setting setting = seen.get(i / 2 - 1);
             String value = Text.of(call.argument(i + 1));
-            String previous = setting.getter().get();
-            try {
-                if (cluster != null && setting.names().contains(Settings.NOTIFICATIONS)) {
+            if (cluster != null && setting.names().contains(Settings.NOTIFICATIONS)) {
+                try {
                     replicate(call, cluster, value);
-                    return;
+                } catch (IllegalArgumentException e) {
+                    throw refused(Text.excerpt(call.argument(i)), String.valueOf(e.getMessage()));
                 }
-                setting.setter().accept(value);
-            } catch (IllegalArgumentException e) {
-                throw refused(Text.excerpt(call.argument(i)), String.valueOf(e.getMessage()));
+                return;
             }
-            Execution.of(call).onUndo(() -> setting.setter().accept(previous));
+            change(call, setting, Text.excerpt(call.argument(i)), value);
         }
         call.reply().ok();
+    }
+
+    /** Sets a parameter, and restores it if the command is undone. */
+    static void change(Call call, Setting setting, String name, String value) {
+        String previous = setting.getter().get();
+        try {
+            setting.setter().accept(value);
+        } catch (IllegalArgumentException e) {
+            throw refused(name, String.valueOf(e.getMessage()));
+        }
+        Execution.of(call).onUndo(() -> setting.setter().accept(previous));
     }
 
     /**

@@ -14,6 +14,7 @@ import dev.logkv.server.node.SlowLog;
 import dev.logkv.server.node.StaleReads;
 import dev.logkv.server.node.TrackingTable;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.search.Searches;
 import dev.logkv.server.type.stream.StreamNodeLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +44,12 @@ public final class Settings {
             PubSub pubSub,
             StaleReads staleReads,
             Deployment deployment,
-            StreamNodeLimits nodeLimits) {
+            StreamNodeLimits nodeLimits,
+            Searches searches) {
         return Stream.of(
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
+                        List.copyOf(SearchSettings.of(searches).values()),
                         List.of(busyThreshold(busyScripts)),
                         LatencyCommands.settings(statistics),
                         List.of(evictionPolicy(deployment.diskBound()), staleReads(staleReads)),

@@ -84,6 +84,15 @@ public final class Arguments {
         return parseCount(next(option), option, max);
     }
 
+    /** Reads a number, which may be infinite. */
+    public double number(String option) {
+        double number = parseNumber(next(option));
+        if (Double.isNaN(number)) {
+            throw new CommandException("ERR " + option + " needs a number");
+        }
+        return number;
+    }
+
     /** Reads a finite number that is not negative. */
     public double amount(String option) {
         double amount = Numbers.parseLenient(next(option));

@@ -1,6 +1,7 @@
 package dev.logkv.server.search.index;
 
 import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.IndexDefinition;
 import dev.logkv.server.keyspace.Indexes;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Catalog implements Indexes.Maintainer {
     private final List<Index> all;
 
-    public Catalog(Keyspace keyspace, List<Indexes.Definition> definitions) {
+    public Catalog(Keyspace keyspace, List<IndexDefinition> definitions) {
         all =
                 definitions.stream()
                         .map(each -> new Index(each, SchemaParser.parse(keyspace, each.words())))
@@ -25,7 +26,18 @@ public final class Catalog implements Indexes.Maintainer {
                 : List.of();
     }
 
-    /** Returns whether any database has an index that is not built. */
+    /** Returns the index that has a name or an alias, or null. */
+    public static @Nullable Index find(Database database, String name) {
+        for (Index index : of(database)) {
+            if (index.definition().name().equals(name)
+                    || index.definition().aliases().contains(name)) {
+                return index;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether any database has an index that is not built, or lacks codes. */
     public static boolean hasBuilds(Keyspace keyspace) {
         return nextBuild(keyspace) != null;
     }
@@ -51,8 +63,9 @@ public final class Catalog implements Indexes.Maintainer {
         for (int number = 0; number < keyspace.databaseCount(); number++) {
             Database database = keyspace.database(number);
             for (Index index : of(database)) {
-                if (!index.definition().isBuilt()) {
-                    return () -> index.continueBuild(database);
+                Runnable step = index.nextStep(database);
+                if (step != null) {
+                    return step;
                 }
             }
         }

@@ -1,7 +1,12 @@
 package dev.logkv.server.search.index;
 
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.resp.Text;
+import dev.logkv.server.type.hash.HashValue;
 import dev.logkv.server.type.json.JsonPath;
+import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param identifier the hash's field, or the JSON path
  * @param name what queries call it
  * @param path null in an index on hashes
- * @param separator the byte between tags, or an empty string
- * @param space null unless it is a vector
  */
 public record Field(
         int number,
@@ -20,17 +23,7 @@ public record Field(
         String name,
         Kind kind,
         Set<Option> options,
-        @Nullable JsonPath path,
-        double weight,
-        String separator,
-        @Nullable VectorSpace space) {
-    /** The type of a field. */
-    public enum Kind {
-        TAG,
-        NUMERIC,
-        TEXT,
-        VECTOR
-    }
+        @Nullable JsonPath path) {
 
     /** A keyword of a field's definition. */
     public enum Option {
@@ -39,6 +32,7 @@ public record Field(
         UNF,
         NOSTEM,
         NOINDEX,
+        WITHSUFFIXTRIE,
         INDEXEMPTY,
         INDEXMISSING
     }
@@ -47,8 +41,25 @@ public record Field(
         return options.contains(option);
     }
 
-    /** Returns a tag as it is indexed and searched. */
-    public String normalize(String tag) {
-        return has(Option.CASESENSITIVE) ? tag.strip() : Words.lowerCase(tag.strip());
+    public boolean isText() {
+        return kind instanceof Kind.Text;
+    }
+
+    /** Returns a tag in the letter case in which it is indexed and searched. */
+    public String fold(String tag) {
+        return has(Option.CASESENSITIVE) ? tag : Words.lowerCase(tag);
+    }
+
+    /**
+     * Returns the field's values in a key: a hash's bytes, or JSON texts. Each one's size is passed
+     * to {@code onSize}.
+     */
+    List<byte[]> valuesIn(Item item, IntConsumer onSize) {
+        if (path != null) {
+            return path.matches(item, Integer.MAX_VALUE, onSize);
+        }
+        byte[] value = new HashValue(item).get(Text.bytes(identifier));
+        onSize.accept(value == null ? 0 : value.length);
+        return value == null ? List.of() : List.of(value);
     }
 }

@@ -4,6 +4,7 @@ import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes <i>terms</i>. The key of an index's posting is a term, which names a field and a value,
@@ -16,6 +17,7 @@ public final class Heads {
     private static final char NUMBER = 3;
     private static final char MISSING = 4;
     private static final char VECTOR = 5;
+    private static final char CODES = 6;
 
     /** The length of the kind and the field's number. */
     private static final int START_CHARS = 3;
@@ -44,13 +46,30 @@ public final class Heads {
                 + Text.of(Bytes.ofLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE));
     }
 
-    /** Returns the number of a term, or NaN if it is of another kind. */
-    public static double numberOf(String head) {
-        if (head.charAt(0) != NUMBER) {
+    /** Returns the number of a term or of a posting's key, or NaN if it is of another kind. */
+    public static double numberOf(byte[] head) {
+        if (head[0] != NUMBER) {
             return Double.NaN;
         }
-        long bits = ByteBuffer.wrap(Text.bytes(head)).getLong(START_CHARS);
+        long bits = ByteBuffer.wrap(head).getLong(START_CHARS);
         return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
+    }
+
+    /**
+     * Returns the tag or word of a term, {@linkplain Names shortened} if it is long, or null if it
+     * has none.
+     */
+    public static @Nullable String wordOf(String head) {
+        return head.charAt(0) != WORD
+                ? null
+                : head.substring(START_CHARS, head.length() - 1)
+                        .replace("\1\1", "\0")
+                        .replace("\1\2", "\1");
+    }
+
+    /** Returns the number of the field in a posting's key. */
+    public static int fieldOf(byte[] key) {
+        return (key[1] & 0xff) << 8 | (key[2] & 0xff);
     }
 
     public static String missing(Field field) {
@@ -59,6 +78,10 @@ public final class Heads {
 
     public static String vector(Field field) {
         return start(VECTOR, field);
+    }
+
+    static String codes(Field field) {
+        return start(CODES, field);
     }
 
     private static String start(char kind, Field field) {

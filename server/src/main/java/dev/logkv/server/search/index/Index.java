@@ -1,14 +1,20 @@
 package dev.logkv.server.search.index;
 
 import dev.logkv.server.keyspace.Database;
-import dev.logkv.server.keyspace.Indexes;
+import dev.logkv.server.keyspace.IndexDefinition;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.storage.Budget;
 import dev.logkv.server.storage.Overlay;
+import dev.logkv.server.storage.Scan;
+import dev.logkv.server.type.KeyChanges;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A search index with its parsed schema. Immutable. */
-public record Index(Indexes.Definition definition, Schema schema) {
+public record Index(IndexDefinition definition, Schema schema) {
     // A step of a build ends after this many keys or writes, which take about a millisecond.
     private static final int STEP_KEYS = 1024;
     private static final int STEP_WRITES = 1024;
@@ -26,10 +32,68 @@ public record Index(Indexes.Definition definition, Schema schema) {
         budget.unreserve(budget.reservedBytes() - reserved);
     }
 
-    /** Stores the definition of a new or extended index, and takes the first step of its build. */
-    public void beginBuild(Database database) {
+    /**
+     * Returns the tags or words of a key's field that are too long for their terms, by those terms.
+     */
+    public Map<String, String> longWords(Item item, Field field) {
+        return new Postings(item.keyspace(), schema, field, field.valuesIn(item, _ -> {}))
+                .longWords();
+    }
+
+    /** Stores the definition of a new or extended index, and takes the first step of any build. */
+    public void define(Database database) {
+        database.keyspace().raiseLayout(schema.layout());
         database.keyspace().indexes().put(database.index(), definition);
-        build(database, 0);
+        if (!definition.isBuilt()) {
+            build(database, 0);
+        }
+    }
+
+    /** Deletes the index, and optionally its keys. */
+    public void drop(Database database, boolean deletesKeys) {
+        var store = new IndexStore(database.keyspace(), this);
+        database.keyspace().indexes().remove(database.index(), definition.name());
+        if (deletesKeys) {
+            try (Scan scan = store.documentsFrom(definition.droppedThrough() + 1)) {
+                while (scan.next()) {
+                    KeyChanges.delete(database.header(IndexStore.documentAt(scan).name()));
+                }
+            }
+        }
+        store.clear();
+    }
+
+    /**
+     * Deletes some of the index's keys, and returns true, unless so few are left that {@link #drop}
+     * is quick. The index remains usable. Their postings stay, because deleting each would cost far
+     * more than deleting the index.
+     */
+    public boolean dropSomeKeys(Database database) {
+        Keyspace keyspace = database.keyspace();
+        var store = new IndexStore(keyspace, this);
+        Totals totals = store.totals();
+        if (totals.documents() <= STEP_KEYS
+                || !keyspace.allowsLayout(Layout.EXTENDED_SEARCH_VERSION)) {
+            return false;
+        }
+        long number = definition.droppedThrough();
+        long writesMax = keyspace.overlay().writes() + 4L * STEP_WRITES;
+        try (Scan scan = store.documentsFrom(number + 1)) {
+            while (keyspace.overlay().writes() < writesMax && scan.next()) {
+                number = IndexStore.numberIn(scan.key());
+                Document document = IndexStore.documentAt(scan);
+                List<Document.Slot> slots = document.slots();
+                for (int i = 0; i < slots.size(); i++) {
+                    totals.addWords(schema.fields().get(i), -slots.get(i).words());
+                }
+                totals.removeDocument();
+                store.delete(document.name(), number);
+                KeyChanges.delete(database.header(document.name()));
+            }
+        }
+        store.put(totals);
+        keyspace.indexes().put(database.index(), definition.withDroppedThrough(number));
+        return true;
     }
 
     /** Returns the share of the keys that the build has passed. */
@@ -41,8 +105,19 @@ public record Index(Indexes.Definition definition, Schema schema) {
                         -Keyspace.CURSOR_BITS);
     }
 
-    void continueBuild(Database database) {
-        build(database, new IndexStore(database.keyspace(), this).totals().cursor());
+    /** Returns the next step of the build or of the vectors' codes, or null if there is none. */
+    @Nullable Runnable nextStep(Database database) {
+        Keyspace keyspace = database.keyspace();
+        if (!definition.isBuilt()) {
+            return () -> build(database, new IndexStore(keyspace, this).totals().cursor());
+        }
+        for (Field field : schema.fields()) {
+            Runnable step = CodeBuild.nextStep(keyspace, this, field);
+            if (step != null) {
+                return step;
+            }
+        }
+        return null;
     }
 
     /** Indexes some keys. Those that a command has indexed meanwhile stay as they are. */
@@ -72,10 +147,7 @@ public record Index(Indexes.Definition definition, Schema schema) {
         store.put(totals);
         if (next == 0) {
             keyspace.indexes()
-                    .put(
-                            database.index(),
-                            new Indexes.Definition(
-                                    definition.name(), definition.id(), true, definition.words()));
+                    .put(database.index(), definition.withBuiltFields(IndexDefinition.ALL));
         }
     }
 }

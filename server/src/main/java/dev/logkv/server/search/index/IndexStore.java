@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of one index, for one command. Not thread-safe. */
@@ -30,6 +29,7 @@ public final class IndexStore {
     private static final byte[] FAILURE = {1};
     private static final String DOCUMENT = "\2";
     private static final String TEXT_HEADS = "\3";
+    private static final String CENTER = "\4";
     private static final byte[] NAMES = {0};
 
     private static final VarHandle LONG =
@@ -43,7 +43,7 @@ public final class IndexStore {
         lists = keyspace.indexes().lists(index.definition().id());
     }
 
-    /** Returns the number of the document in a posting's key. */
+    /** Returns the number of the document in its key, or in that of a posting. */
     public static long numberIn(byte[] posting) {
         return (long) LONG.get(posting, posting.length - Long.BYTES);
     }
@@ -79,24 +79,29 @@ public final class IndexStore {
         return number == null ? 0 : numberIn(number);
     }
 
+    public boolean hasDocument(long number) {
+        return records.contains(key(DOCUMENT, number));
+    }
+
     public Document document(long number) {
-        return Document.decode(
+        return new Document(
                 Objects.requireNonNull(
                         records.get(key(DOCUMENT, number)), "an index lacks a document"));
     }
 
-    /** Visits the numbers of all documents, in no order. */
-    public void forEachNumber(LongConsumer visitor) {
-        try (Scan scan = lists.scan(Range.prefix(NAMES))) {
-            while (scan.next()) {
-                visitor.accept(numberIn(scan.value()));
-            }
-        }
+    /** Opens a scan of the documents from a number on, which the caller must close. */
+    public Scan documentsFrom(long number) {
+        return records.scan(Range.of(key(DOCUMENT, number), key(DOCUMENT, Long.MAX_VALUE)));
+    }
+
+    /** Returns the document at which a scan from {@link #documentsFrom} is. */
+    public static Document documentAt(Scan scan) {
+        return new Document(scan.value());
     }
 
     /** Returns the value of a posting, or null if it is absent. */
-    public byte @Nullable [] posting(String head, long number) {
-        return lists.get(key(head, number));
+    public byte @Nullable [] posting(byte[] key) {
+        return lists.get(key);
     }
 
     /** Opens a scan of postings, which the caller must close. */
@@ -122,8 +127,17 @@ public final class IndexStore {
         lists.put(nameKey(name), Bytes.ofLong(number));
     }
 
-    void put(long number, Document document) {
-        records.put(key(DOCUMENT, number), document.encode());
+    void put(long number, byte[] name, List<Document.Slot> slots) {
+        records.put(key(DOCUMENT, number), Document.encode(name, slots));
+    }
+
+    /** Returns the entry that describes a field's {@link Codes}, or null. */
+    byte @Nullable [] center(Field field) {
+        return records.getShared(key(CENTER, field.number()));
+    }
+
+    void putCenter(Field field, byte[] value) {
+        records.put(key(CENTER, field.number()), value);
     }
 
     void delete(byte[] name, long number) {
@@ -139,7 +153,7 @@ public final class IndexStore {
         lists.delete(key(head, number));
     }
 
-    List<String> textHeads(long number, Field field) {
+    public List<String> textHeads(long number, Field field) {
         byte[] stored = records.get(textKey(number, field));
         return stored == null ? List.of() : Document.readHeads(ByteBuffer.wrap(stored));
     }

@@ -1,10 +1,9 @@
 package dev.logkv.server.search.index;
 
-import com.dynatrace.hash4j.hashing.Hashing;
 import dev.logkv.server.keyspace.Item;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
-import dev.logkv.server.type.hash.HashValue;
+import dev.logkv.server.storage.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,11 +60,8 @@ final class Indexer {
         int count = 0;
         for (Field field : schema.fields()) {
             try {
-                List<byte[]> values = values(field);
-                long digest = 0;
-                for (byte[] value : values) {
-                    digest = Hashing.xxh3_64(digest + 1).hashBytesToLong(value);
-                }
+                List<byte[]> values = field.valuesIn(item, this::countBytes);
+                long digest = Document.Slot.digestOf(values);
                 if (field.number() >= slots.size()
                         || slots.get(field.number()).digest() != digest) {
                     var postings = new Postings(item.keyspace(), schema, field, values);
@@ -90,18 +86,6 @@ final class Indexer {
         return changes;
     }
 
-    private List<byte[]> values(Field field) {
-        List<byte[]> values;
-        if (field.path() != null) {
-            values = field.path().matches(item, Integer.MAX_VALUE, this::countBytes);
-        } else {
-            byte[] value = new HashValue(item).get(Text.bytes(field.identifier()));
-            countBytes(value == null ? 0 : value.length);
-            values = value == null ? List.of() : List.of(value);
-        }
-        return values;
-    }
-
     private void countBytes(int size) {
         bytesLeft -= size;
         if (bytesLeft < 0) {
@@ -119,9 +103,7 @@ final class Indexer {
             Postings postings = change.postings();
             replace(field, postings.byHead(), postings.words());
             List<String> heads =
-                    field.kind() == Field.Kind.TEXT
-                            ? List.of()
-                            : List.copyOf(postings.byHead().keySet());
+                    field.isText() ? List.of() : List.copyOf(postings.byHead().keySet());
             var slot =
                     new Document.Slot(
                             change.digest(), postings.words(), postings.byHead().size(), heads);
@@ -131,7 +113,7 @@ final class Indexer {
                 slots.add(slot);
             }
         }
-        store.put(number, new Document(item.name(), slots));
+        store.put(number, item.name(), slots);
     }
 
     private void remove() {
@@ -145,7 +127,7 @@ final class Indexer {
     /** Replaces the postings of a field, and its length. */
     private void replace(Field field, Map<String, byte[]> postings, int words) {
         Document.Slot old = field.number() < slots.size() ? slots.get(field.number()) : null;
-        boolean isText = field.kind() == Field.Kind.TEXT;
+        boolean isText = field.isText();
         List<String> oldHeads =
                 old == null ? List.of() : isText ? store.textHeads(number, field) : old.heads();
         var kept = new HashSet<String>();
@@ -163,6 +145,10 @@ final class Indexer {
         });
         if (isText && (kept.size() != oldHeads.size() || kept.size() != postings.size())) {
             store.setTextHeads(number, field, postings.keySet());
+        }
+        Codes codes = oldHeads.isEmpty() && postings.isEmpty() ? null : Codes.of(store, field);
+        if (codes != null && number >= codes.firstNumber()) {
+            codes.replace(number, postings.getOrDefault(Heads.vector(field), Bytes.EMPTY));
         }
         int moreWords = words - (old == null ? 0 : old.words());
         if (moreWords != 0) {

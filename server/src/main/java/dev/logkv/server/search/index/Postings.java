@@ -1,10 +1,12 @@
 package dev.logkv.server.search.index;
 
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Numbers;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.storage.Bytes;
+import dev.logkv.server.type.geo.Point;
 import dev.logkv.server.type.json.JsonPath;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -36,6 +38,7 @@ final class Postings {
     private final Field field;
     private final Map<String, byte[]> byHead = new LinkedHashMap<>();
     private final Map<String, Positions> byWord = new HashMap<>();
+    private final Map<String, String> longWords = new HashMap<>();
     private int words;
     private int position;
     private boolean hasValue;
@@ -52,8 +55,8 @@ final class Postings {
         if (field.has(Field.Option.NOINDEX)) {
             return;
         }
-        if (field.space() != null) {
-            addVectors(field.space(), values);
+        if (field.kind() instanceof VectorSpace space) {
+            addVectors(space, values);
         } else {
             values.forEach(field.path() == null ? this::addScalar : this::addJson);
             addWords();
@@ -66,6 +69,13 @@ final class Postings {
     /** Returns the postings' values by their terms. */
     Map<String, byte[]> byHead() {
         return byHead;
+    }
+
+    /**
+     * Returns the tags and words that their terms have only in a shortened form, by those terms.
+     */
+    Map<String, String> longWords() {
+        return longWords;
     }
 
     /** Returns the length of a text, without its stop words. */
@@ -81,10 +91,10 @@ final class Postings {
                 JsonPath.forEachElement(keyspace, json, this::addJson);
             }
             case '"' ->
-                    addScalar(field.kind() == Field.Kind.NUMERIC ? json : JsonPath.unquote(json));
+                    addScalar(field.kind() instanceof Kind.Numeric ? json : JsonPath.unquote(json));
             default -> {
                 hasValue = true;
-                if (json[0] != '{' || field.kind() == Field.Kind.NUMERIC) {
+                if (json[0] != '{' || !(field.isText() || field.kind() instanceof Kind.Tag)) {
                     addScalar(json);
                 }
             }
@@ -93,13 +103,15 @@ final class Postings {
 
     private void addScalar(byte[] value) {
         hasValue = true;
-        if (field.kind() == Field.Kind.NUMERIC) {
+        if (field.kind() instanceof Kind.Numeric) {
             put(
                     Heads.number(
                             field, Numbers.parseDouble(value, "ERR the value is not a number")),
                     Bytes.EMPTY);
-        } else if (field.kind() == Field.Kind.TAG) {
-            addTags(Text.of(value));
+        } else if (field.kind() instanceof Kind.Geo) {
+            addPoint(Text.of(value));
+        } else if (field.kind() instanceof Kind.Tag(String separator)) {
+            addTags(Text.of(value), separator);
         } else if (value.length == 0 && field.has(Field.Option.INDEXEMPTY)) {
             addWord("");
         } else {
@@ -109,16 +121,33 @@ final class Postings {
         }
     }
 
-    private void addTags(String tags) {
+    private void addPoint(String text) {
+        Point point = Kind.Geo.parse(text);
+        if (point == null) {
+            throw new CommandException("ERR the value is not a longitude and a latitude");
+        }
+        put(
+                Heads.number(field, Point.of(point.longitude(), point.latitude()).score()),
+                Bytes.EMPTY);
+    }
+
+    private void addTags(String tags, String separator) {
         for (int from = 0; from <= tags.length(); ) {
-            int separator =
-                    field.separator().isEmpty() ? -1 : tags.indexOf(field.separator(), from);
-            int to = separator < 0 ? tags.length() : separator;
-            String tag = field.normalize(tags.substring(from, to));
+            int found = separator.isEmpty() ? -1 : tags.indexOf(separator, from);
+            int to = found < 0 ? tags.length() : found;
+            String tag = field.fold(tags.substring(from, to).strip());
             if (!tag.isEmpty() || field.has(Field.Option.INDEXEMPTY)) {
-                put(Heads.word(field, tag), Bytes.EMPTY);
+                putWord(tag, Bytes.EMPTY);
             }
             from = to + 1;
+        }
+    }
+
+    private void putWord(String word, byte[] value) {
+        String head = Heads.word(field, word);
+        put(head, value);
+        if (Names.isLong(word.length())) {
+            longWords.put(head, word);
         }
     }
 
@@ -135,7 +164,7 @@ final class Postings {
         var byStem = new HashMap<String, int[]>();
         byWord.forEach((word, list) -> {
             int[] positions = list.toArray();
-            put(Heads.word(field, word), new Occurrences(words, positions).encode());
+            putWord(word, new Occurrences(words, positions).encode());
             String stem = field.has(Field.Option.NOSTEM) ? word : stemmer.stem(word);
             if (!stem.equals(word)) {
                 byStem.merge(

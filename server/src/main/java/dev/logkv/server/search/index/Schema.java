@@ -1,5 +1,6 @@
 package dev.logkv.server.search.index;
 
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Type;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param type hashes or JSON documents
  * @param prefixes those of the covered keys; a single empty one for all keys
  * @param score the factor for every document's score
+ * @param skipsScan whether the keys that existed before the index are left out until they change
  */
 public record Schema(
         Type type,
@@ -18,6 +20,7 @@ public record Schema(
         double score,
         String language,
         Set<String> stopWords,
+        boolean skipsScan,
         List<Field> fields) {
     /** Returns whether the index has a prefix of a key's name. */
     public boolean covers(byte[] name) {
@@ -47,5 +50,19 @@ public record Schema(
 
     public boolean hasDefaultStopWords() {
         return stopWords.equals(Words.STOP_WORDS);
+    }
+
+    /** Returns the fields that have words. */
+    public List<Field> textFields() {
+        return fields.stream()
+                .filter(field -> field.isText() && !field.has(Field.Option.NOINDEX))
+                .toList();
+    }
+
+    /** Returns the version of the {@link Layout} that a release must know to parse the schema. */
+    int layout() {
+        return skipsScan || fields.stream().anyMatch(field -> field.kind() instanceof Kind.Geo)
+                ? Layout.EXTENDED_SEARCH_VERSION
+                : Layout.SEARCH_VERSION;
     }
 }

@@ -52,14 +52,21 @@ public final class SchemaParser {
         double score = 1;
         String language = "english";
         Set<String> stopWords = Words.STOP_WORDS;
+        boolean skipsScan = false;
         while (!arguments.accept("SCHEMA")) {
             if (!arguments.hasNext()) {
                 throw new CommandException("ERR No schema found");
             }
             String option = arguments.keyword("FT.CREATE");
             switch (option) {
-                case "ON" -> type = choose(option, new Type[] {Type.HASH, Type.JSON});
+                case "ON" ->
+                        type =
+                                named(
+                                        option,
+                                        arguments.keyword(option),
+                                        new Type[] {Type.HASH, Type.JSON});
                 case "PREFIX" -> prefixes = List.copyOf(arguments.list(option));
+                case "SKIPINITIALSCAN" -> skipsScan = true;
                 case "SCORE" -> score = arguments.amount(option);
                 case "LANGUAGE" -> language = Stemmer.language(arguments.next(option));
                 case "STOPWORDS" ->
@@ -84,6 +91,7 @@ public final class SchemaParser {
                 score,
                 language,
                 stopWords,
+                skipsScan,
                 fields());
     }
 
@@ -106,40 +114,40 @@ public final class SchemaParser {
     private Field field(int number) {
         String identifier = arguments.next("SCHEMA");
         String name = arguments.accept("AS") ? arguments.next("AS") : identifier;
-        Field.Kind kind =
-                choose("the field " + Arguments.quote(name) + " of type", Field.Kind.values());
-        VectorSpace space = kind == Field.Kind.VECTOR ? space() : null;
+        Kind kind = kind("the field " + Arguments.quote(name) + " of type");
         var options = EnumSet.noneOf(Field.Option.class);
-        double weight = 1;
-        String separator = type == Type.HASH ? "," : "";
         while (true) {
             Field.Option option = option();
             if (option != null) {
                 options.add(option);
-            } else if (kind == Field.Kind.TEXT && arguments.accept("WEIGHT")) {
-                weight = arguments.amount("WEIGHT");
-            } else if (kind == Field.Kind.TAG && arguments.accept("SEPARATOR")) {
-                separator = arguments.next("SEPARATOR");
+            } else if (kind instanceof Kind.Text && arguments.accept("WEIGHT")) {
+                kind = new Kind.Text(arguments.amount("WEIGHT"));
+            } else if (kind instanceof Kind.Tag && arguments.accept("SEPARATOR")) {
+                kind = new Kind.Tag(arguments.next("SEPARATOR"));
             } else if (arguments.accept("PHONETIC")) {
                 throw Arguments.unsupported("PHONETIC");
-            } else if (!arguments.accept("WITHSUFFIXTRIE")) {
+            } else {
                 break;
             }
         }
-        if (separator.length() > 1) {
+        if (kind instanceof Kind.Tag(String separator) && separator.length() > 1) {
             throw new CommandException("ERR SEPARATOR must be a single character");
         }
         JsonPath path = type == Type.JSON ? JsonPath.parse(keyspace, Text.bytes(identifier)) : null;
         return new Field(
-                number,
-                identifier,
-                name,
-                kind,
-                Collections.unmodifiableSet(options),
-                path,
-                weight,
-                separator,
-                space);
+                number, identifier, name, kind, Collections.unmodifiableSet(options), path);
+    }
+
+    private Kind kind(String subject) {
+        return switch (arguments.keyword(subject)) {
+            case "TAG" -> new Kind.Tag(type == Type.HASH ? "," : "");
+            case "NUMERIC" -> new Kind.Numeric();
+            case "GEO" -> new Kind.Geo();
+            case "TEXT" -> new Kind.Text(1);
+            case "VECTOR" -> space();
+            case String other ->
+                    throw Arguments.unsupported(subject + " " + Arguments.quote(other));
+        };
     }
 
     private Field.@Nullable Option option() {
@@ -181,10 +189,6 @@ public final class SchemaParser {
             throw Arguments.unsupported("TYPE " + Arguments.quote(numbers));
         }
         return new VectorSpace(algorithm, numbers.equals("FLOAT64"), dimensions, metric);
-    }
-
-    private <E extends Enum<E>> E choose(String subject, E[] choices) {
-        return named(subject, arguments.keyword(subject), choices);
     }
 
     private static <E extends Enum<E>> E named(String subject, String word, E[] choices) {

@@ -11,7 +11,7 @@ import org.tartarus.snowball.SnowballStemmer;
  * Reduces words to their Snowball stems. Lucene's stemmer is loaded at first use. Not thread-safe.
  */
 public final class Stemmer {
-    private static final Set<String> LANGUAGES =
+    public static final Set<String> LANGUAGES =
             Set.of(
                     "arabic armenian basque catalan danish dutch english finnish french german greek hindi hungarian indonesian irish italian lithuanian nepali norwegian portuguese romanian russian serbian spanish swedish tamil turkish yiddish"
                             .split(" "));
@@ -20,6 +20,13 @@ public final class Stemmer {
     private static final int BYTES_MIN = 4;
 
     private static final int BYTES_MAX = 128;
+
+    private record Stem(String language, String word, String stem) {}
+
+    /**
+     * The latest stem for each hash of a word. Threads may race, because the entries are immutable.
+     */
+    private static final @Nullable Stem[] RECENT = new Stem[1 << 13];
 
     private final String language;
     private @Nullable SnowballStemmer stemmer;
@@ -41,12 +48,16 @@ public final class Stemmer {
         if (word.length() < BYTES_MIN || word.length() > BYTES_MAX) {
             return word;
         }
-        if (stemmer == null) {
-            stemmer = load();
+        int slot = word.hashCode() & (RECENT.length - 1);
+        Stem known = RECENT[slot];
+        if (known == null || !known.word().equals(word) || !known.language().equals(language)) {
+            stemmer = stemmer == null ? load() : stemmer;
+            stemmer.setCurrent(new String(Text.bytes(word), StandardCharsets.UTF_8));
+            stemmer.stem();
+            known = new Stem(language, word, Text.utf8(stemmer.getCurrent()));
+            RECENT[slot] = known;
         }
-        stemmer.setCurrent(new String(Text.bytes(word), StandardCharsets.UTF_8));
-        stemmer.stem();
-        return Text.utf8(stemmer.getCurrent());
+        return known.stem();
     }
 
     private SnowballStemmer load() {

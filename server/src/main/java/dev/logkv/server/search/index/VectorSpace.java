@@ -13,9 +13,10 @@ import org.apache.lucene.util.VectorUtil;
  * The vectors of a field, and their distance. Vectors are stored as little-endian numbers, and for
  * the cosine with a length of 1.
  *
- * @param algorithm the name that the client gave. Every search is exact
+ * @param algorithm {@code FLAT}, or {@code HNSW}, which allows a search by {@link Codes}
  */
-public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Metric metric) {
+public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Metric metric)
+        implements Kind {
     /** The measure of distance. */
     public enum Metric {
         COSINE,
@@ -130,7 +131,7 @@ public record VectorSpace(String algorithm, boolean isDouble, int dimensions, Me
         return numbers;
     }
 
-    private double number(MemorySegment vectors, long offset, long position) {
+    double number(MemorySegment vectors, long offset, long position) {
         return isDouble
                 ? vectors.get(DOUBLE, offset + position * Double.BYTES)
                 : vectors.get(FLOAT, offset + position * Float.BYTES);

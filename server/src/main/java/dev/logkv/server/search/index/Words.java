@@ -39,18 +39,20 @@ public final class Words {
 
     /** Converts UTF-8 to lower case. In other bytes, only the ASCII letters change. */
     public static String lowerCase(String text) {
-        byte[] bytes = Text.bytes(text);
         boolean isAscii = true;
+        for (int i = 0; i < text.length(); i++) {
+            isAscii &= text.charAt(i) < 0x80;
+        }
+        if (isAscii) {
+            return text.toLowerCase(Locale.ROOT);
+        }
+        byte[] bytes = Text.bytes(text);
         for (int i = 0; i < bytes.length; i++) {
-            isAscii &= bytes[i] >= 0;
             if (bytes[i] >= 'A' && bytes[i] <= 'Z') {
                 bytes[i] = (byte) (bytes[i] + 'a' - 'A');
             }
         }
         String ascii = Text.of(bytes);
-        if (isAscii) {
-            return ascii;
-        }
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         return Text.utf8(decoded).equals(ascii)
                 ? Text.utf8(decoded.toLowerCase(Locale.ROOT))

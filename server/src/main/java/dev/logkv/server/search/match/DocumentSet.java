@@ -5,18 +5,19 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** A set of documents' numbers, as a sparse bitmap. Its memory counts against a budget. */
-public final class DocumentSet {
+final class DocumentSet {
     private static final int PAGE_BITS = 9;
     private static final int PAGE_WORDS = (1 << PAGE_BITS) / Long.SIZE;
 
     /** The heap size of a page with its entry in the map. */
     private static final int PAGE_BYTES = 160;
 
-    private static final int BLOCK_NUMBERS = 8192;
+    static final int BLOCK_NUMBERS = 8192;
 
     private final Budget budget;
     private final Map<Long, long[]> pages = new HashMap<>();
@@ -28,12 +29,15 @@ public final class DocumentSet {
         this.budget = budget;
     }
 
-    public long size() {
+    long size() {
         return size;
     }
 
-    /** Visits the numbers in ascending order, some thousands at a time. */
-    public void forEachBlock(Consumer<long[]> visitor) {
+    /**
+     * Visits the numbers in ascending order, some thousands at a time, until the visitor returns
+     * false.
+     */
+    void forEachBlock(Predicate<long[]> visitor) {
         long[] block = new long[(int) Math.min(size, BLOCK_NUMBERS)];
         int count = 0;
         for (long index : pages.keySet().stream().mapToLong(Long::longValue).sorted().toArray()) {
@@ -45,14 +49,16 @@ public final class DocumentSet {
                                     + (long) word * Long.SIZE
                                     + Long.numberOfTrailingZeros(bits);
                     if (count == block.length) {
-                        visitor.accept(block);
+                        if (!visitor.test(block)) {
+                            return;
+                        }
                         count = 0;
                     }
                 }
             }
         }
         if (count > 0) {
-            visitor.accept(Arrays.copyOf(block, count));
+            var _ = visitor.test(Arrays.copyOf(block, count));
         }
     }
 
@@ -61,7 +67,14 @@ public final class DocumentSet {
             for (long number : block) {
                 visitor.accept(number);
             }
+            return true;
         });
+    }
+
+    long[] toArray() {
+        LongStream.Builder numbers = LongStream.builder();
+        forEach(numbers);
+        return numbers.build().toArray();
     }
 
     void add(long number) {
@@ -78,12 +91,12 @@ public final class DocumentSet {
         return page != null && (page[wordOf(number)] >>> number & 1) != 0;
     }
 
-    void remove(long number) {
-        if (contains(number)) {
-            Objects.requireNonNull(pages.get(number >>> PAGE_BITS))[wordOf(number)] &=
-                    ~(1L << number);
-            size--;
-        }
+    /**
+     * Returns a bit for each of the 32 numbers from a multiple of 32 on, the lowest for the first.
+     */
+    int bitsFrom(long first) {
+        long[] page = pages.get(first >>> PAGE_BITS);
+        return page == null ? 0 : (int) (page[wordOf(first)] >>> first);
     }
 
     /** Returns the memory to the budget. The set must not be used afterwards. */

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts the work of a search, in steps of about the time that reading one posting takes. After
- * about a millisecond, the search leaves the event loop, and starts again on a snapshot.
+ * about a millisecond, the search leaves the event loop, and starts again on a snapshot. There it
+ * waits for its turn among the other searches.
  */
 public final class Effort {
     /** The steps that reading an entry by its key counts. */
@@ -21,12 +22,13 @@ public final class Effort {
     private final ReplyBuffer reply;
     private final long timeoutNanos;
     private final long startNanos = System.nanoTime();
-    private long stepsLeft = STEPS_PER_CHECK;
+    private long stepsLeft;
 
     /** Starts counting. A timeout of 0 means none. */
     public Effort(ReplyBuffer reply, long timeoutMillis) {
         this.reply = reply;
         timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        stepsLeft = reply.isDeferred() ? 0 : STEPS_PER_CHECK;
     }
 
     /** Returns the steps that reading so many bytes counts. */
@@ -37,9 +39,10 @@ public final class Effort {
     /** Counts work that is done or about to be done. */
     public void spend(long steps) {
         stepsLeft -= steps;
-        if (stepsLeft < 0) {
-            stepsLeft = STEPS_PER_CHECK;
-            reply.noteLongWork();
+        while (stepsLeft < 0) {
+            if (reply.noteLongWork()) {
+                stepsLeft = STEPS_PER_CHECK;
+            }
             if (timeoutNanos > 0 && System.nanoTime() - startNanos > timeoutNanos) {
                 throw new CommandException("ERR Timeout limit was reached");
             }

@@ -1,99 +1,281 @@
 package dev.logkv.server.search.match;
 
 import dev.logkv.Range;
-import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Document;
+import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Heads;
 import dev.logkv.server.search.index.Index;
 import dev.logkv.server.search.index.IndexStore;
 import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.Totals;
 import dev.logkv.server.storage.Budget;
 import dev.logkv.server.storage.Scan;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an index for one search, and counts the {@link Effort}. Not thread-safe. */
-public final class IndexReader {
+/**
+ * Reads an index for one search, and counts the {@link Effort}. It hides the postings of dropped
+ * documents, and of those that are known to have {@link Expired}. Not thread-safe.
+ */
+public final class IndexReader implements AutoCloseable {
+
     /** Receives the value of a posting, and the position of its document in a block. */
     interface Visitor {
         void visit(int position, Supplier<byte[]> value);
     }
 
-    private final Schema schema;
+    private record Numbered(long number, Document document) {}
+
+    private static final int READ_AHEAD_BYTES_MAX = 64 << 10;
+
+    /**
+     * After so many requests for documents that lie close together, a scan serves the next ones.
+     */
+    private static final int DENSE_REQUESTS_MIN = 8;
+
+    private final Database database;
+    private final Index index;
     private final IndexStore store;
     private final Totals totals;
-    private final Budget budget;
     private final Effort effort;
+    private final Expired expired;
+    private final long droppedThrough;
 
-    IndexReader(Keyspace keyspace, Index index, Effort effort) {
-        schema = index.schema();
-        store = new IndexStore(keyspace, index);
-        totals = store.totals();
-        budget = keyspace.overlay().budget();
+    /** How many documents have any of some terms, for the lists that were read completely. */
+    private final Map<List<String>, Long> counts = new HashMap<>();
+
+    private long lastNumber;
+    private int denseRequests;
+    private @Nullable Scan documents;
+
+    /** The documents that {@link #forEachBlock} has read with the current block's numbers. */
+    private final ArrayDeque<Numbered> readAhead = new ArrayDeque<>();
+
+    public IndexReader(Database database, Index index, Effort effort) {
+        this.database = database;
+        this.index = index;
         this.effort = effort;
+        store = new IndexStore(database.keyspace(), index);
+        totals = store.totals();
+        expired = new Expired(database, index.schema(), store, effort);
+        droppedThrough = index.definition().droppedThrough();
+    }
+
+    public Database database() {
+        return database;
     }
 
     public Schema schema() {
-        return schema;
+        return index.schema();
     }
 
     public Budget budget() {
-        return budget;
+        return database.keyspace().overlay().budget();
     }
 
     public Effort effort() {
         return effort;
     }
 
+    /** Returns a document, which must exist. Requests in ascending order are the cheapest. */
     public Document document(long number) {
-        Document document = store.document(number);
-        long steps = Effort.GET;
-        for (Document.Slot slot : document.slots()) {
-            steps += slot.heads().size();
+        long gap = number - lastNumber;
+        boolean isDense = gap > 0 && gap <= (documents == null ? Effort.GET : 2 * Effort.SEEK);
+        denseRequests = isDense ? denseRequests + 1 : 0;
+        lastNumber = number;
+        while (!readAhead.isEmpty() && readAhead.getFirst().number() < number) {
+            readAhead.removeFirst();
         }
-        effort.spend(steps);
+        Document document =
+                !readAhead.isEmpty() && readAhead.getFirst().number() == number
+                        ? readAhead.removeFirst().document()
+                        : denseRequests < DENSE_REQUESTS_MIN ? lookUp(number) : scanTo(number);
+        effort.spend(1 + document.bytes() / 64);
         return document;
+    }
+
+    /** Returns a field's slot in a document, or null if only the key knows the field's value. */
+    public Document.@Nullable Slot slot(Document document, long number, Field field) {
+        return field.has(Field.Option.NOINDEX) || !isLive(field.number(), number)
+                ? null
+                : document.slot(field);
+    }
+
+    @Override
+    public void close() {
+        if (documents != null) {
+            documents.close();
+            documents = null;
+        }
     }
 
     Totals totals() {
         return totals;
     }
 
+    IndexStore store() {
+        return store;
+    }
+
+    Expired expired() {
+        return expired;
+    }
+
+    boolean isBuilt(Field field) {
+        return field.number() < index.definition().builtFields();
+    }
+
+    boolean isLive(long number) {
+        return number > droppedThrough && !expired.documents().contains(number);
+    }
+
+    boolean isLive(int field, long number) {
+        DocumentSet without = expired.in(field);
+        return isLive(number) && (without == null || !without.contains(number));
+    }
+
     DocumentSet newSet() {
-        return new DocumentSet(budget);
+        return new DocumentSet(budget());
+    }
+
+    DocumentSet setOf(long[] numbers) {
+        DocumentSet set = newSet();
+        LongStream.of(numbers).forEach(set::add);
+        return set;
     }
 
     static Range rangeOf(String head) {
         return Range.prefix(Text.bytes(head));
     }
 
-    void forEachDocument(LongConsumer visitor) {
-        effort.spend(Effort.SEEK + totals.documents());
-        store.forEachNumber(number -> {
+    /**
+     * Visits all documents in ascending order, in growing blocks, until the visitor returns false.
+     * If that asks for the documents of one block, those of the next are read with their numbers.
+     */
+    void forEachBlock(Predicate<long[]> visitor) {
+        effort.spend(Effort.SEEK);
+        try (Scan scan = store.documentsFrom(droppedThrough + 1)) {
+            for (int size = 16; ; size = Math.min(4 * size, DocumentSet.BLOCK_NUMBERS)) {
+                long[] block = readBlock(scan, size, denseRequests >= DENSE_REQUESTS_MIN);
+                if (block.length == 0 || !visitor.test(block)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private long[] readBlock(Scan scan, int size, boolean withDocuments) {
+        LongStream.Builder block = LongStream.builder();
+        readAhead.clear();
+        for (int count = 0, bytes = 0;
+                count < size && bytes < READ_AHEAD_BYTES_MAX && scan.next(); ) {
             effort.spend(1);
-            visitor.accept(number);
-        });
+            long number = IndexStore.numberIn(scan.key());
+            if (isLive(number)) {
+                block.add(number);
+                count++;
+                bytes += withDocuments ? keep(number, IndexStore.documentAt(scan)) : 0;
+            }
+        }
+        return block.build().toArray();
+    }
+
+    private int keep(long number, Document document) {
+        readAhead.add(new Numbered(number, document));
+        return document.bytes();
+    }
+
+    /** Returns the documents that have any of some terms. */
+    DocumentSet documentsWith(List<String> heads) {
+        DocumentSet found = newSet();
+        for (String head : heads) {
+            var _ = scan(rangeOf(head), Long.MAX_VALUE, (_, number) -> found.add(number));
+        }
+        counts.put(heads, found.size());
+        return found;
+    }
+
+    /** Returns the size of {@link #documentsWith}, which need not read the postings again. */
+    long countDocuments(List<String> heads) {
+        if (!counts.containsKey(heads)) {
+            documentsWith(heads).release();
+        }
+        return Objects.requireNonNull(counts.get(heads));
     }
 
     byte @Nullable [] posting(String head, long number) {
         effort.spend(Effort.GET);
-        return store.posting(head, number);
+        byte[] key = IndexStore.key(head, number);
+        return isLive(Heads.fieldOf(key), number) ? store.posting(key) : null;
     }
 
-    /** Visits up to {@code countMax} postings of a range, and returns how many it has visited. */
+    /** Returns the terms that a document has in a field. */
+    List<String> heads(Field field, long number) {
+        Document.Slot slot = slot(document(number), number, field);
+        List<String> heads =
+                slot == null
+                        ? List.of()
+                        : field.isText() ? store.textHeads(number, field) : slot.heads();
+        effort.spend(heads.size());
+        return heads;
+    }
+
+    /** Returns the tag or word of one of a document's terms, or null if the term has none. */
+    @Nullable String word(Field field, String head, long number) {
+        String word = Heads.wordOf(head);
+        if (word == null || !Names.isLong(word.length())) {
+            return word;
+        }
+        Item item = database.peek(document(number).name());
+        effort.spend(8L * Effort.SEEK);
+        long reserved = budget().reservedBytes();
+        word = item.exists() ? index.longWords(item, field).get(head) : null;
+        budget().unreserve(budget().reservedBytes() - reserved);
+        return word;
+    }
+
+    /**
+     * Visits the live ones among the first {@code countMax} postings of a range, and returns how
+     * many it has read.
+     */
     long scan(Range range, long countMax, ObjLongConsumer<Scan> visitor) {
+        return scanWhile(
+                range,
+                countMax,
+                (scan, number) -> {
+                    visitor.accept(scan, number);
+                    return true;
+                });
+    }
+
+    /** Receives a posting, and returns whether the scan continues. */
+    interface Proceeding {
+        boolean visit(Scan scan, long number);
+    }
+
+    /** Like {@link #scan}, but the visitor can end it. */
+    long scanWhile(Range range, long countMax, Proceeding visitor) {
         effort.spend(Effort.SEEK);
         long count = 0;
         try (Scan scan = store.postings(range)) {
-            for (; count < countMax && scan.next(); count++) {
+            for (boolean proceeds = true; proceeds && count < countMax && scan.next(); count++) {
                 effort.spend(1);
-                visitor.accept(scan, IndexStore.numberIn(scan.key()));
+                byte[] key = scan.key();
+                long number = IndexStore.numberIn(key);
+                proceeds = !isLive(Heads.fieldOf(key), number) || visitor.visit(scan, number);
             }
         }
         return count;
@@ -143,14 +325,19 @@ public final class IndexReader {
         }
     }
 
-    /** Returns the first {@code countMax} terms that have a start. */
-    List<String> headsFrom(String start, int countMax) {
-        var heads = new ArrayList<String>();
-        Range rest = rangeOf(start);
-        while (heads.size() < countMax
-                && scan(rest, 1, (scan, _) -> heads.add(IndexStore.headIn(scan.key()))) > 0) {
-            rest = rest.after(IndexStore.key(heads.getLast(), Long.MAX_VALUE));
+    private Document lookUp(long number) {
+        close();
+        effort.spend(Effort.GET);
+        return store.document(number);
+    }
+
+    private Document scanTo(long number) {
+        documents = documents == null ? store.documentsFrom(number) : documents;
+        while (documents.next()) {
+            if (IndexStore.numberIn(documents.key()) == number) {
+                return IndexStore.documentAt(documents);
+            }
         }
-        return heads;
+        throw new IllegalStateException("an index lacks a document");
     }
 }

@@ -1,104 +1,294 @@
 package dev.logkv.server.search.match;
 
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Occurrences;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
- * Ranks documents by the query's words. A document's score is the sum over the words and fields in
- * which it has them, each times the field's weight.
+ * Scores documents as Redis does: by a sum over the words and tags in those parts of the query that
+ * a document matches. A word's frequency, its rarity and a document's length are taken over all
+ * text fields, with their weights. In an index without any words, every score is 0.
  */
 public final class Scorer {
-    /** The formula for one word in one field. */
-    public enum Formula {
-        BM25,
-        TFIDF
-    }
+    /** A document with its score. */
+    public record Scored(long number, double score) {}
 
-    /** A word of the query in one field. */
-    record Term(Field field, String head) {}
+    private static final Comparator<Scored> ORDER =
+            Comparator.comparingDouble(Scored::score).reversed().thenComparingLong(Scored::number);
 
-    // The usual parameters of BM25.
-    private static final double K1 = 1.2;
-    private static final double B = 0.75;
-
-    /** A word's documents are counted up to this number, and extrapolated beyond it. */
-    private static final int COUNTED_MAX = 512;
+    /** As in Redis, only the first words that match a pattern count. */
+    private static final int EXPANSIONS_MAX = 200;
 
     private final IndexReader index;
     private final Formula formula;
+    private final Condition condition;
+    private final List<Field> textFields;
 
-    /** The inverse document frequency of each term that any document has. */
-    private final Map<Term, Double> rarities = new LinkedHashMap<>();
+    /** For each field up to the last text, how many times each of its words counts. */
+    private final double[] factors;
 
-    Scorer(IndexReader index, Formula formula, Collection<Term> terms) {
+    private final double meanLength;
+    private final boolean needsRarities;
+    private final Map<Condition.Pattern, List<Condition.Term>> expansions = new HashMap<>();
+
+    /**
+     * Creates a scorer.
+     *
+     * @param isShown false if only the order of the scores matters
+     */
+    Scorer(IndexReader index, Formula formula, Condition condition, boolean isShown) {
         this.index = index;
         this.formula = formula;
-        long documents = index.totals().documents();
-        for (Term term : terms) {
-            double count = Math.min((double) documents, countDocuments(term.head()));
-            if (count > 0) {
-                rarities.put(
-                        term,
-                        formula == Formula.BM25
-                                ? Math.log(1 + (documents - count + 0.5) / (count + 0.5))
-                                : Math.log(1 + documents / count) / Math.log(2));
-            }
+        this.condition = condition;
+        textFields = index.schema().textFields();
+        factors = new double[textFields.isEmpty() ? 0 : textFields.getLast().number() + 1];
+        double length = 0;
+        for (Field field : textFields) {
+            factors[field.number()] = ((Kind.Text) field.kind()).frequency();
+            length += factors[field.number()] * index.totals().words(field);
         }
+        meanLength = length == 0 ? 0 : length / index.totals().documents();
+        needsRarities = isShown || !hasEqualTerms(condition);
     }
 
-    /** Returns the scores of documents, whose numbers must be in ascending order. */
-    public double[] scores(long[] block) {
-        double[] scores = new double[block.length];
-        rarities.forEach((term, rarity) -> {
-            double factor = rarity * term.field().weight() * index.schema().score();
-            double meanLength =
-                    (double) index.totals().words(term.field()) / index.totals().documents();
-            index.visit(
-                    term.head(),
-                    block,
-                    (position, value) -> {
-                        Occurrences found = Occurrences.decode(value.get());
-                        double count = found.positions().length;
-                        scores[position] +=
-                                factor
-                                        * (formula == Formula.BM25
-                                                ? count
-                                                        * (K1 + 1)
-                                                        / (count
-                                                                + K1
-                                                                        * (1
-                                                                                - B
-                                                                                + B
-                                                                                        * found
-                                                                                                .length()
-                                                                                        / meanLength))
-                                                : count / found.length());
-                    });
-        });
+    /** Returns whether documents can have other scores than 0. */
+    boolean distinguishes() {
+        return meanLength > 0 && hasTerms(condition);
+    }
+
+    /** Returns the scores of matching documents. */
+    public double[] scores(long[] numbers) {
+        double[] scores = new double[numbers.length];
+        for (int from = 0;
+                from < numbers.length && distinguishes();
+                from += DocumentSet.BLOCK_NUMBERS) {
+            int to = Math.min(numbers.length, from + DocumentSet.BLOCK_NUMBERS);
+            long[] block = Arrays.stream(numbers, from, to).sorted().toArray();
+            Contributions found = find(block);
+            for (int i = from; i < to; i++) {
+                scores[i] = score(found, block, Arrays.binarySearch(block, numbers[i]));
+            }
+            found.release();
+        }
         return scores;
     }
 
-    private double countDocuments(String head) {
-        long[] bounds = {0, 0};
-        long count =
-                index.scan(
-                        IndexReader.rangeOf(head),
-                        COUNTED_MAX,
-                        (_, number) -> {
-                            bounds[0] = bounds[0] == 0 ? number : bounds[0];
-                            bounds[1] = number;
-                        });
-        if (count < COUNTED_MAX) {
-            return (double) count;
+    /**
+     * Returns the best of the matches. The postings give a bound for each score, so most documents
+     * need not be read for their length.
+     */
+    List<Scored> best(Matches matches, long count) {
+        var best = new Top<>(count, ORDER, index.budget(), _ -> 0);
+        matches.forEachBlock(block -> {
+            Contributions found = find(block);
+            double[] bounds = new double[block.length];
+            Arrays.setAll(bounds, position -> sum(found, position, found.knownLength(position)));
+            // Begin with the most promising documents, which raises the bar for the others.
+            double promising =
+                    best.last() != null || count >= block.length
+                            ? Double.POSITIVE_INFINITY
+                            : DoubleStream.of(bounds)
+                                    .sorted()
+                                    .toArray()[block.length - (int) count];
+            for (boolean isFirstPass : List.of(true, false)) {
+                for (int i = 0; i < block.length; i++) {
+                    Scored last = best.last();
+                    if (bounds[i] >= promising == isFirstPass
+                            && (last == null || bounds[i] >= last.score())) {
+                        best.offer(new Scored(block[i], score(found, block, i)));
+                    }
+                }
+            }
+            found.release();
+            return true;
+        });
+        return best.drain();
+    }
+
+    private double score(Contributions found, long[] block, int position) {
+        boolean isKnown =
+                found.isEmpty(position) || found.knownFields(position) == textFields.size();
+        return sum(
+                found,
+                position,
+                isKnown
+                        ? found.knownLength(position)
+                        : index.document(block[position]).length(factors));
+    }
+
+    private double sum(Contributions found, int position, double length) {
+        return index.schema().score() * found.sum(position, formula, length, meanLength);
+    }
+
+    private Contributions find(long[] block) {
+        index.effort().spend(block.length);
+        var found = new Contributions(block, index.budget());
+        add(condition, block, 1, found);
+        return found;
+    }
+
+    /** Adds what a condition contributes to some documents that match it. */
+    private void add(Condition matched, long[] documents, double weight, Contributions found) {
+        switch (matched) {
+            case Condition.All _ ->
+                    LongStream.of(documents).forEach(number -> found.add(number, weight, 1));
+            case Condition.Term term -> addTerm(term, documents, weight, found);
+            case Condition.Pattern pattern -> {
+                // As in Redis, only one word counts for each document.
+                long[] rest = documents;
+                for (Iterator<Condition.Term> words = expand(pattern).iterator();
+                        words.hasNext() && rest.length > 0; ) {
+                    rest = addTerm(words.next(), rest, weight, found);
+                }
+            }
+            case Condition.Phrase phrase ->
+                    add(phrase.wordsIn(phrase.fields()), documents, weight, found);
+            case Condition.And and ->
+                    and.parts().forEach(part -> add(part, documents, weight, found));
+            case Condition.Or or ->
+                    or.parts().forEach(part -> addIfMatched(part, documents, weight, found));
+            case Condition.Optional optional ->
+                    addIfMatched(optional.part(), documents, weight, found);
+            case Condition.Weighted weighted ->
+                    add(weighted.part(), documents, weight * weighted.weight(), found);
+            case Condition.Not _, Condition.Missing _, Condition.Between _, Condition.Within _ -> {}
         }
-        // Assume that the word is as dense up to its last document as among its first ones.
-        long counted = bounds[1] - bounds[0] + 1;
-        var _ =
-                index.scan(
-                        IndexReader.rangeOf(head).reversed(), 1, (_, number) -> bounds[1] = number);
-        return (double) count * (bounds[1] - bounds[0] + 1) / counted;
+    }
+
+    /**
+     * Like {@link #add}, for documents that may not match. Only a conjunction must be tested first.
+     */
+    private void addIfMatched(
+            Condition part, long[] documents, double weight, Contributions found) {
+        if (part instanceof Condition.Weighted weighted) {
+            addIfMatched(weighted.part(), documents, weight * weighted.weight(), found);
+        } else if (!(part instanceof Condition.And || part instanceof Condition.Phrase)) {
+            add(part, documents, weight, found);
+        } else if (hasTerms(part)) {
+            DocumentSet among = index.setOf(documents);
+            DocumentSet matching = part.collect(index, among);
+            if (matching.size() > 0) {
+                add(part, matching.toArray(), weight, found);
+            }
+            among.release();
+            matching.release();
+        }
+    }
+
+    /** Adds a term to the documents that have it in its fields, and returns the other documents. */
+    private long[] addTerm(
+            Condition.Term term, long[] documents, double weight, Contributions found) {
+        boolean isTag = !term.fields().isEmpty() && !term.fields().getFirst().isText();
+        var everywhere =
+                new Condition.Term(
+                        isTag
+                                ? term.fields()
+                                : textFields.stream()
+                                        .filter(field ->
+                                                !term.isStem() || !field.has(Field.Option.NOSTEM))
+                                        .toList(),
+                        term.text(),
+                        term.isStem());
+        double[] frequencies = new double[documents.length];
+        var matched = new BitSet();
+        for (Field field : everywhere.fields()) {
+            boolean isWanted = term.fields().contains(field);
+            index.visit(
+                    term.head(field),
+                    documents,
+                    (position, value) -> {
+                        if (isWanted) {
+                            matched.set(position);
+                        }
+                        if (field.kind() instanceof Kind.Text text) {
+                            Occurrences words = Occurrences.decode(value.get());
+                            frequencies[position] +=
+                                    (double) words.positions().length
+                                            * (term.isStem()
+                                                    ? text.stemFrequency()
+                                                    : text.frequency());
+                            found.noteLength(
+                                    documents[position],
+                                    field,
+                                    factors[field.number()] * words.length());
+                        }
+                    });
+        }
+        index.effort().spend(documents.length / 64);
+        if (matched.isEmpty()) {
+            return documents;
+        }
+        double all = (double) index.totals().documents();
+        double rarity =
+                needsRarities
+                        ? formula.rarity((double) index.countDocuments(everywhere.heads()), all)
+                        : 1;
+        matched.stream()
+                .forEach(position ->
+                        found.add(
+                                documents[position],
+                                weight * rarity,
+                                isTag ? 1 : frequencies[position]));
+        return IntStream.range(0, documents.length)
+                .filter(position -> !matched.get(position))
+                .mapToLong(position -> documents[position])
+                .toArray();
+    }
+
+    private List<Condition.Term> expand(Condition.Pattern pattern) {
+        return expansions.computeIfAbsent(
+                pattern,
+                _ -> {
+                    var words = new TreeSet<String>();
+                    for (Field field : pattern.fields()) {
+                        try (var scan =
+                                new WordScan(index, field, pattern.pattern(), Long.MAX_VALUE)) {
+                            for (int count = 0; count < EXPANSIONS_MAX && scan.next(); count++) {
+                                index.budget().reserve(256L + scan.word().length());
+                                words.add(scan.word());
+                                scan.skipWord();
+                            }
+                        }
+                    }
+                    return words.stream()
+                            .limit(EXPANSIONS_MAX)
+                            .map(word -> new Condition.Term(pattern.fields(), word, false))
+                            .toList();
+                });
+    }
+
+    private static boolean hasTerms(Condition condition) {
+        return switch (condition) {
+            case Condition.All _, Condition.Term _, Condition.Pattern _, Condition.Phrase _ -> true;
+            case Condition.And and -> and.parts().stream().anyMatch(Scorer::hasTerms);
+            case Condition.Or or -> or.parts().stream().anyMatch(Scorer::hasTerms);
+            case Condition.Optional optional -> hasTerms(optional.part());
+            case Condition.Weighted weighted -> hasTerms(weighted.part());
+            case Condition.Not _, Condition.Missing _, Condition.Between _, Condition.Within _ ->
+                    false;
+        };
+    }
+
+    /**
+     * Returns whether all matches have the same terms once each, so that only their lengths order
+     * them.
+     */
+    private static boolean hasEqualTerms(Condition condition) {
+        return switch (condition) {
+            case Condition.Term term -> term.fields().stream().noneMatch(Field::isText);
+            case Condition.And and -> and.parts().stream().allMatch(Scorer::hasEqualTerms);
+            default -> !hasTerms(condition);
+        };
     }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the first elements in an order, out of any number. Its memory counts against a budget. */
 public final class Top<T> {
@@ -40,6 +41,11 @@ public final class Top<T> {
         }
         budget.reserve(ELEMENT_BYTES + moreBytes.applyAsLong(element));
         kept.add(element);
+    }
+
+    /** Returns the element that a better one would displace, or null if there is still room. */
+    public @Nullable T last() {
+        return kept.size() == count ? kept.peek() : null;
     }
 
     /** Returns the kept elements in order, and empties the selection. */

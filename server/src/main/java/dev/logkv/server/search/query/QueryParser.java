@@ -3,10 +3,13 @@ package dev.logkv.server.search.query;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Words;
+import dev.logkv.server.type.geo.Area;
+import dev.logkv.server.type.geo.Point;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Parses Redis's query language by recursive descent.
@@ -21,6 +24,8 @@ public final class QueryParser {
 
     /** The punctuation that has a meaning. The rest only separates words. */
     private static final String OPERATORS = "()|-~@$*%\"'\\{}[]=:";
+
+    private static final Pattern ESCAPED_CONTROL = Pattern.compile("\\\\\\p{Cntrl}");
 
     private final Scanner in;
     private final boolean isFirstDialect;
@@ -52,6 +57,11 @@ public final class QueryParser {
         return query;
     }
 
+    /** Parses the bounds of a numeric field, as between the brackets of a query. */
+    public static Query parseRange(String field, String low, String high) {
+        return new QueryParser(new Scanner(low + " " + high + "]", Map.of()), false).range(field);
+    }
+
     private Query expression(List<String> fields) {
         return isFirstDialect
                 ? juxtaposed(() -> alternatives(() -> unary(fields)))
@@ -75,6 +85,32 @@ public final class QueryParser {
     }
 
     private Query unary(List<String> fields) {
+        Query part = unweighted(fields);
+        while (in.acceptBefore("=>", '{')) {
+            double weight = weight();
+            // As in Redis, a part has one weight, which is the last.
+            part =
+                    new Query.Weighted(
+                            part instanceof Query.Weighted inner ? inner.part() : part, weight);
+        }
+        return part;
+    }
+
+    private double weight() {
+        double[] weight = {1};
+        in.attributes(name -> {
+            if (!name.equalsIgnoreCase("weight")) {
+                throw Arguments.unsupported("the attribute " + Arguments.quote(name));
+            }
+            weight[0] = in.number(in.value());
+            if (weight[0] < 0 || Double.isInfinite(weight[0])) {
+                throw in.error("a weight must be finite, and not negative");
+            }
+        });
+        return weight[0];
+    }
+
+    private Query unweighted(List<String> fields) {
         countTerm();
         int next = next();
         if (in.accept("-")) {
@@ -87,45 +123,74 @@ public final class QueryParser {
             return inner;
         } else if (in.accept("@")) {
             return in.nested(this::onField);
-        } else if (in.accept("*")) {
-            if (Words.isLetter(in.current())) {
-                throw Arguments.unsupported("matching a suffix or an infix");
-            }
-            return new Query.All();
         } else if (in.accept("ismissing(")) {
             in.expect("@");
             var missing = new Query.Missing(in.word());
             in.expect(")");
             return missing;
-        } else if (next == '%') {
-            throw Arguments.unsupported("fuzzy matching");
         } else if (next == '"' || next == '\'') {
-            var words = new ArrayList<String>();
-            Words.forEach(
-                    in.quoted(),
-                    word -> {
-                        countTerm();
-                        words.add(word);
-                    });
-            return new Query.Phrase(fields, words);
+            return phrase(fields, in.quoted());
+        } else if (next == '*' && !in.isAtSuffix()) {
+            in.expect("*");
+            return new Query.All();
         }
         var words = new ArrayList<>(List.of(word(fields)));
-        while (isFirstDialect && Words.isLetter(next()) && !in.sees("ismissing(")) {
+        while (isFirstDialect
+                && (Words.isLetter(next()) || in.isAtSuffix())
+                && !in.sees("ismissing(")) {
             countTerm();
             words.add(word(fields));
         }
         return words.size() == 1 ? words.getFirst() : new Query.And(words);
     }
 
+    private Query phrase(List<String> fields, String text) {
+        if (in.current() == '*' && in.accept("*")) {
+            return new Query.Word(
+                    fields,
+                    new Query.Term(Words.lowerCase(Scanner.unescape(text)), false, true, 0));
+        }
+        // Redis drops a line break, so it is the same with and without a backslash. Here a stored
+        // one separates words unless it has a backslash, so look for both forms.
+        String separated = ESCAPED_CONTROL.matcher(text).replaceAll(" ");
+        Query exact = new Query.Phrase(fields, words(text));
+        return separated.equals(text)
+                ? exact
+                : new Query.Or(List.of(exact, new Query.Phrase(fields, words(separated))));
+    }
+
+    private List<String> words(String text) {
+        var words = new ArrayList<String>();
+        Words.forEach(
+                text,
+                word -> {
+                    countTerm();
+                    words.add(word);
+                });
+        return words;
+    }
+
     private Query word(List<String> fields) {
         refuseWildcard();
-        String word = Words.lowerCase(in.accept("$") ? in.parameter() : in.word());
-        boolean isPrefix = in.current() == '*' && in.accept("*");
-        if (in.current() == '\'' || in.current() == ':' || in.current() == '%') {
+        int edits = 0;
+        while (in.accept("%")) {
+            edits++;
+        }
+        boolean isOpenLeft = edits == 0 && in.accept("*");
+        String word =
+                in.accept("$")
+                        ? Scanner.unescape(in.parameter())
+                        : in.isAtQuoted() ? in.unquoted() : in.word();
+        for (int i = 0; i < edits; i++) {
+            in.expect("%");
+        }
+        boolean isOpenRight = edits == 0 && in.current() == '*' && in.accept("*");
+        if (edits == 0) {
             in.skipWhile(
                     next -> next == '\'' || next == ':' || next == '%'); // as in "it's" or "10:30"
         }
-        return new Query.Word(fields, new Query.Term(word, isPrefix));
+        return new Query.Word(
+                fields, new Query.Term(Words.lowerCase(word), isOpenLeft, isOpenRight, edits));
     }
 
     /** Parses what follows an {@code @}. */
@@ -153,20 +218,24 @@ public final class QueryParser {
         do {
             countTerm();
             refuseWildcard();
+            boolean isOpenLeft = in.accept("*");
             String tag;
             if (in.accept("$")) {
-                tag = in.parameter();
+                tag = Scanner.unescape(in.parameter());
             } else if (in.isAtQuoted()) {
                 tag = in.unquoted();
-            } else if (in.sees("*")) {
-                throw Arguments.unsupported("matching a suffix or an infix");
             } else {
                 tag = in.take(next -> "|{}*".indexOf(next) < 0);
                 if (tag.isEmpty()) {
                     throw in.error("expected a tag");
                 }
             }
-            tags.add(new Query.Term(tag, in.accept("*")));
+            boolean isOpenRight = in.accept("*");
+            // A stored tag has no spaces at its ends.
+            tag = isOpenLeft ? tag : tag.stripLeading();
+            tags.add(
+                    new Query.Term(
+                            isOpenRight ? tag : tag.stripTrailing(), isOpenLeft, isOpenRight, 0));
         } while (in.accept("|"));
         in.expect("}");
         return new Query.Tags(field, tags);
@@ -181,11 +250,13 @@ public final class QueryParser {
         var _ = in.accept(",");
         boolean excludesHigh = in.accept("(");
         double high = number();
-        if (Words.isLetter(in.peek()) || in.sees("$")) {
-            throw Arguments.unsupported("a geographic range");
+        if (!excludesLow && !excludesHigh && !in.sees("]")) {
+            var area = new Area(Point.of(low, high), number(), in.value());
+            in.expect("]");
+            return new Query.Near(field, area);
         }
         in.expect("]");
-        return between(field, low, excludesLow, high, excludesHigh);
+        return Query.Between.of(field, low, excludesLow, high, excludesHigh);
     }
 
     private Query comparison(String field) {
@@ -196,27 +267,18 @@ public final class QueryParser {
             return isNegated ? new Query.Not(equal) : equal;
         } else if (in.accept(">")) {
             boolean excludes = !in.accept("=");
-            return between(field, number(), excludes, Double.POSITIVE_INFINITY, false);
+            return Query.Between.of(field, number(), excludes, Double.POSITIVE_INFINITY, false);
         } else if (in.accept("<")) {
             boolean excludes = !in.accept("=");
-            return between(field, Double.NEGATIVE_INFINITY, false, number(), excludes);
+            return Query.Between.of(field, Double.NEGATIVE_INFINITY, false, number(), excludes);
         }
         throw in.error("expected a colon");
     }
 
-    private static Query between(
-            String field, double low, boolean excludesLow, double high, boolean excludesHigh) {
-        if (low >= high && (excludesLow || excludesHigh)) {
-            return new Query.Between(field, 1, 0); // empty, also between equal infinities
-        }
-        return new Query.Between(
-                field,
-                excludesLow ? Math.nextUp(low) : low,
-                excludesHigh ? Math.nextDown(high) : high);
-    }
-
     private double number() {
-        return in.accept("-$") ? -in.number(in.parameter()) : in.number(in.value());
+        return in.accept("-$")
+                ? -in.number(in.parameter())
+                : in.number(in.accept("+$") ? in.parameter() : in.value());
     }
 
     private void refuseWildcard() {

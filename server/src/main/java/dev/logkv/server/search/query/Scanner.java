@@ -4,16 +4,19 @@ import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Words;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
-/** The position in the text of a query or a filter, and the tokens that both have. */
+/** The position in the text of a query or an expression, and the tokens that both have. */
 public final class Scanner {
     /** What {@link #peek} returns at the end. */
     public static final int END = -1;
 
     private static final int BYTES_MAX = 1 << 20;
     private static final int DEPTH_MAX = 128;
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([\\p{Punct}\\s])");
 
     private final String text;
     private final Map<String, String> parameters;
@@ -143,9 +146,37 @@ public final class Scanner {
         return text.substring(start, offset++);
     }
 
-    /** Like {@link #quoted}, without the backslashes. */
+    /** Like {@link #quoted}, but {@linkplain #unescape unescapes} the text. */
     public String unquoted() {
-        return new Scanner(quoted(), parameters).take(_ -> true);
+        return unescape(quoted());
+    }
+
+    /**
+     * Removes the backslashes that escape punctuation or a space, and keeps others, as Redis does.
+     */
+    static String unescape(String escaped) {
+        return escaped.indexOf('\\') < 0 ? escaped : ESCAPE.matcher(escaped).replaceAll("$1");
+    }
+
+    /**
+     * Returns whether the current byte is a star that a word, a parameter or a quote follows at
+     * once.
+     */
+    boolean isAtSuffix() {
+        int next = offset + 1 < text.length() ? text.charAt(offset + 1) : ' ';
+        return current() == '*' && (Words.isLetter(next) || "$\\\"".indexOf(next) >= 0);
+    }
+
+    /** Reads {@code {$name: value; ...}}. The reader gets each name, and must read its value. */
+    void attributes(Consumer<String> reader) {
+        expect("{");
+        while (!accept("}")) {
+            expect("$");
+            String name = word();
+            expect(":");
+            reader.accept(name);
+            var _ = accept(";");
+        }
     }
 
     /** Parses a nested part, and fails if it is too deep for the stack. */

@@ -22,9 +22,6 @@ final class VectorParser {
 
     /** Parses what follows the arrow after a filter. */
     Query nearest(Query filter) {
-        if (in.sees("{")) {
-            throw Arguments.unsupported("an attribute outside a vector clause");
-        }
         in.expect("[");
         in.expect("KNN");
         int count = Arguments.parseCount(in.value(), "the count of KNN", NEAREST_MAX);
@@ -53,14 +50,7 @@ final class VectorParser {
     /** Reads any attributes after the clause. */
     private Query.Target target(String field, String vector) {
         if (in.acceptBefore("=>", '{')) {
-            in.expect("{");
-            while (!in.accept("}")) {
-                in.expect("$");
-                String name = in.word();
-                in.expect(":");
-                attribute(name, "YIELD_DISTANCE_AS");
-                var _ = in.accept(";");
-            }
+            in.attributes(name -> attribute(name, "YIELD_DISTANCE_AS"));
         }
         return new Query.Target(field, vector, alias == null ? "__" + field + "_score" : alias);
     }

@@ -7,7 +7,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /** A place on a spherical Earth, in degrees. */
-record Point(double longitude, double latitude) {
+public record Point(double longitude, double latitude) {
     static final double LONGITUDE_MAX = 180;
 
     /** The limit of the Web Mercator projection. On disk: never change. */
@@ -19,10 +19,8 @@ record Point(double longitude, double latitude) {
     private static final int REPLY_DECIMALS = 17;
     private static final int ERROR_DECIMALS = 6;
 
-    /** Parses a longitude and the latitude that follows it. */
-    static Point parse(Call call, int index) {
-        double longitude = call.real(index);
-        double latitude = call.real(index + 1);
+    /** Returns a point, or fails if it is outside the grid. */
+    public static Point of(double longitude, double latitude) {
         if (Math.abs(longitude) > LONGITUDE_MAX || Math.abs(latitude) > LATITUDE_MAX) {
             throw new CommandException(
                     "ERR invalid longitude,latitude pair "
@@ -33,8 +31,18 @@ record Point(double longitude, double latitude) {
         return new Point(longitude, latitude);
     }
 
+    /** Parses a longitude and the latitude that follows it. */
+    static Point parse(Call call, int index) {
+        return of(call.real(index), call.real(index + 1));
+    }
+
+    /** Returns the point's geohash as a number. */
+    public double score() {
+        return Geohash.score(this);
+    }
+
     /** Returns the great-circle distance, by the haversine formula. */
-    double metersTo(Point other) {
+    public double metersTo(Point other) {
         double from = Math.toRadians(latitude);
         double to = Math.toRadians(other.latitude);
         if (longitude == other.longitude) {

@@ -20,9 +20,12 @@ enum Unit {
     }
 
     static Unit parse(Call call, int index) {
-        String word = call.keyword(index);
+        return named(call.keyword(index));
+    }
+
+    static Unit named(String word) {
         for (Unit unit : values()) {
-            if (unit.name().equals(word)) {
+            if (unit.name().equalsIgnoreCase(word)) {
                 return unit;
             }
         }

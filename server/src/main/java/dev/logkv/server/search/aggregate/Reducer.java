@@ -1,11 +1,14 @@
-package dev.logkv.server.search;
+package dev.logkv.server.search.aggregate;
 
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Words;
+import dev.logkv.server.search.value.Column;
+import dev.logkv.server.search.value.Value;
 import dev.logkv.server.storage.Budget;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.Stream;
@@ -16,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param input the name that it reads; empty for {@code COUNT}
  */
-record Reducer(Function function, String input, String name) {
+public record Reducer(Function function, String input, String name) {
     /** What is computed for each group. */
-    enum Function {
+    public enum Function {
         COUNT,
         COUNT_DISTINCT,
         SUM,
@@ -52,33 +55,42 @@ record Reducer(Function function, String input, String name) {
 
     /** The reducer's state for one group. */
     final class State {
-        private final Set<Value> distinct = new LinkedHashSet<>();
+        private final Set<Value> distinct =
+                function == Function.COUNT_DISTINCT || function == Function.TOLIST
+                        ? new LinkedHashSet<>()
+                        : Set.of();
         private long count;
         private double result;
 
         void add(@Nullable Value value, Budget budget) {
             switch (function) {
                 case COUNT -> count++;
-                case COUNT_DISTINCT, TOLIST -> {
-                    if (value != null && distinct.add(value)) {
-                        budget.reserve(value.bytes());
-                    }
-                }
+                case COUNT_DISTINCT -> keep(value, budget);
+                case TOLIST ->
+                        Objects.requireNonNullElse(value, new Value.Nil())
+                                .elements()
+                                .forEach(element -> keep(element, budget));
                 case SUM, AVG -> combine(value, Double::sum);
                 case MIN -> combine(value, Math::min);
                 case MAX -> combine(value, Math::max);
             }
         }
 
-        @Nullable Value result() {
+        Value result() {
             return switch (function) {
-                case COUNT -> Value.of((double) count);
-                case COUNT_DISTINCT -> Value.of(distinct.size());
+                case COUNT -> new Value.Num((double) count);
+                case COUNT_DISTINCT -> new Value.Num(distinct.size());
                 case TOLIST -> new Value.Several(List.copyOf(distinct));
-                case SUM -> Value.of(result);
-                case AVG -> Value.of(result / count);
-                case MIN, MAX -> count == 0 ? null : Value.of(result);
+                case SUM -> new Value.Num(result);
+                case AVG -> count == 0 ? new Value.Nil() : new Value.Num(result / count);
+                case MIN, MAX -> count == 0 ? new Value.Nil() : new Value.Num(result);
             };
+        }
+
+        private void keep(@Nullable Value value, Budget budget) {
+            if (value != null && Value.isPresent(value) && distinct.add(value)) {
+                budget.reserve(value.bytes());
+            }
         }
 
         private void combine(@Nullable Value value, DoubleBinaryOperator operator) {

@@ -1,12 +1,12 @@
-package dev.logkv.server.search;
+package dev.logkv.server.search.value;
 
 import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Schema;
-import dev.logkv.server.search.index.Words;
 import dev.logkv.server.type.json.JsonPath;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param field the schema's field, or null
  * @param path null unless it is in a JSON document
  */
-record Column(String source, String name, @Nullable Field field, @Nullable JsonPath path) {
-    static Column of(Keyspace keyspace, Schema schema, String source, String name) {
+public record Column(String source, String name, @Nullable Field field, @Nullable JsonPath path) {
+    public static Column of(Keyspace keyspace, Schema schema, String source, String name) {
         Field field = schema.field(source);
         JsonPath path =
                 field != null
@@ -34,7 +34,7 @@ record Column(String source, String name, @Nullable Field field, @Nullable JsonP
     }
 
     /** Parses the arguments of {@code RETURN} or {@code LOAD}. */
-    static List<Column> list(Keyspace keyspace, Schema schema, List<String> words) {
+    public static List<Column> list(Keyspace keyspace, Schema schema, List<String> words) {
         var columns = new ArrayList<Column>();
         for (var arguments = new Arguments(words); arguments.hasNext(); ) {
             String source = withoutAt(arguments.next("a field"));
@@ -49,24 +49,22 @@ record Column(String source, String name, @Nullable Field field, @Nullable JsonP
     }
 
     /** Removes the {@code @} that may precede a name. */
-    static String withoutAt(String name) {
+    public static String withoutAt(String name) {
         return name.startsWith("@") ? name.substring(1) : name;
     }
 
-    boolean isNumeric() {
-        return field != null && field.kind() == Field.Kind.NUMERIC;
+    public boolean isNumeric() {
+        return field != null && field.kind() instanceof Kind.Numeric;
     }
 
     /**
-     * Returns what a value of this column is sorted by. As in Redis, {@code SORTABLE} ignores case.
+     * Returns whether Redis keeps a copy of the column in lower case, by which it sorts and groups.
      */
-    @Nullable Value sortKey(@Nullable Value value) {
-        return value instanceof Value.Str(String text)
-                        && field != null
-                        && field.has(Field.Option.SORTABLE)
-                        && !field.has(Field.Option.UNF)
-                        && !field.has(Field.Option.CASESENSITIVE)
-                ? new Value.Str(Words.lowerCase(text))
-                : value;
+    boolean ignoresCase() {
+        return field != null
+                && field.path() == null
+                && field.has(Field.Option.SORTABLE)
+                && !field.has(Field.Option.UNF)
+                && !field.has(Field.Option.CASESENSITIVE);
     }
 }

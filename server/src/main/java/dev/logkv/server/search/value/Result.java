@@ -1,4 +1,4 @@
-package dev.logkv.server.search;
+package dev.logkv.server.search.value;
 
 import dev.logkv.server.resp.ReplyBuffer;
 import java.util.List;
@@ -13,16 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param score NaN if it is not returned
  * @param values null if only the key is returned
  */
-record Result(
-        @Nullable String key,
-        double score,
-        @Nullable Map<String, ? extends @Nullable Value> values) {
+public record Result(@Nullable String key, double score, @Nullable Map<String, Value> values) {
     /**
      * Writes a reply in the shape of its protocol.
      *
      * @param parts how many elements each result has in RESP2
      */
-    static <T> void writeAll(
+    public static <T> void writeAll(
             ReplyBuffer reply, long total, List<T> page, int parts, Consumer<T> writer) {
         if (!reply.isResp3()) {
             reply.array(1 + (long) page.size() * parts);
@@ -44,7 +41,7 @@ record Result(
         reply.array(0);
     }
 
-    void writeTo(ReplyBuffer reply) {
+    public void writeTo(ReplyBuffer reply) {
         if (reply.isResp3()) {
             reply.map(
                     1L
@@ -65,11 +62,7 @@ record Result(
             reply.map(values.size());
             values.forEach((name, value) -> {
                 reply.bulk(name);
-                if (value == null) {
-                    reply.nil();
-                } else {
-                    value.writeTo(reply);
-                }
+                value.writeTo(reply);
             });
         }
         if (reply.isResp3()) {
