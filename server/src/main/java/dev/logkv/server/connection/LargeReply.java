@@ -45,7 +45,7 @@ public final class LargeReply {
     private static final long QUEUE_CHECK_MILLIS = 20;
 
     /**
-     * How long a read may keep its place in the {@link WorkQueue} while it waits for its client, or
+     * How long a read may keep its core in the {@link WorkQueue} while it waits for its client, or
      * after that has closed its side. A client such as {@code nc} still reads a prompt reply then.
      */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -261,15 +261,11 @@ public final class LargeReply {
             }
         }
 
-        /** Gives up any place in the queue, and returns the memory that it has counted. */
-        private long leaveQueue() {
-            WorkQueue.Place left = place;
-            place = null;
-            if (left == null) {
-                return 0;
+        private void leaveQueue() {
+            if (place != null) {
+                place.leave();
+                place = null;
             }
-            left.leave();
-            return left.bytes();
         }
 
         @Override
@@ -309,18 +305,16 @@ public final class LargeReply {
                 // Take a permit until the event loop has counted this memory, so that the producer
                 // cannot allocate far more than has been counted.
                 awaitRoom();
-                charge(size, room::release);
+                long more = size - workingBytes;
+                workingBytes = size;
+                post(() -> {
+                    clients.holdOutput(client, more);
+                    room.release();
+                });
             }
         }
 
-        private void charge(long size, Runnable afterwards) {
-            long more = size - workingBytes;
-            workingBytes = size;
-            post(() -> {
-                clients.holdOutput(client, more);
-                afterwards.run();
-            });
-        }
+
 
         private void awaitRoom() {
             workNanos += System.nanoTime();
@@ -332,8 +326,7 @@ public final class LargeReply {
                     hasRoom = room.tryAcquire(CHECK_MILLIS, TimeUnit.MILLISECONDS);
                     stalledNanos += System.nanoTime();
                     if (place != null && stalledNanos > PATIENCE_NANOS) {
-                        // A slow client must not keep the other reads waiting.
-                        charge(Math.max(workingBytes, leaveQueue()), () -> {});
+                        place.stall(); // a slow client must not keep a core from the other reads
                     }
                 } while (!hasRoom);
             } catch (InterruptedException _) {

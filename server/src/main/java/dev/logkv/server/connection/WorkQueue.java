@@ -1,18 +1,22 @@
 package dev.logkv.server.connection;
 
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
  * Decides which of the deferred reads that work for long, such as searches, may run. They run in
- * the order of their arrival, and only as many as cores and memory allow. The first one never
- * waits, so the queue always advances. Thread-safe.
+ * the order of their arrival, and only as many as cores and memory allow. The first one waits
+ * only for the memory of reads whose clients are slow, which end or time out. Thread-safe.
  */
 final class WorkQueue {
     private final int runningMax;
     private final long sharedBytesMax;
     private final Set<Place> places = new LinkedHashSet<>();
+
+    /** The reads that have given up their core to wait for their clients. */
+    private final Set<Place> stalled = new HashSet<>();
 
     /**
      * Creates an empty queue.
@@ -32,7 +36,7 @@ final class WorkQueue {
     }
 
     private synchronized boolean mayRun(Place place) {
-        long sharedBytes = 0;
+        long sharedBytes = stalled.stream().mapToLong(other -> other.bytes).sum();
         int position = 0;
         boolean isInFront = false;
         for (Iterator<Place> front = places.iterator();
@@ -40,7 +44,7 @@ final class WorkQueue {
                 position++) {
             Place other = front.next();
             if (other.equals(place) && position == 0) {
-                return true;
+                return sharedBytes <= sharedBytesMax;
             }
             isInFront |= other.equals(place);
             sharedBytes += position == 0 ? 0 : other.bytes;
@@ -52,9 +56,7 @@ final class WorkQueue {
     final class Place {
         private volatile long bytes;
 
-        long bytes() {
-            return bytes;
-        }
+
 
         /** Records the read's working memory. */
         void use(long size) {
@@ -72,8 +74,19 @@ final class WorkQueue {
             }
         }
 
+        /** Gives up the read's core for good. Its memory counts until it leaves. */
+        void stall() {
+            synchronized (WorkQueue.this) {
+                if (places.remove(this)) {
+                    stalled.add(this);
+                    WorkQueue.this.notifyAll();
+                }
+            }
+        }
+
         void leave() {
             synchronized (WorkQueue.this) {
+                stalled.remove(this);
                 places.remove(this);
                 WorkQueue.this.notifyAll();
             }

@@ -1,5 +1,6 @@
 package dev.logkv.server.search;
 
+import java.util.List;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.resp.CommandException;
@@ -42,6 +43,12 @@ final class AliasCommands {
         }
         remove(call, owner, alias);
         call.reply().ok();
+    }
+
+    static void list(Call call) {
+        List<String> aliases = IndexCommands.readable(call, 1).definition().aliases();
+        call.reply().set(aliases.size());
+        aliases.forEach(alias -> call.reply().bulk(Text.bytes(alias)));
     }
 
     private static void remove(Call call, Index owner, String alias) {

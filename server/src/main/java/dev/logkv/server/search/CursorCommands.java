@@ -29,7 +29,7 @@ record CursorCommands(Cursors cursors) {
                         : cursors.admit(cursor, source.budget().commandBytesMax(), call.now());
         write(call, cursor, cursor.rows().subList(0, end), source, id);
         if (id != 0) {
-            change(call, id, null, cursor.from(end));
+            change(call, source.effort().deferredMillis(), id, null, cursor.from(end));
         }
     }
 
@@ -49,8 +49,10 @@ record CursorCommands(Cursors cursors) {
                         ? Arguments.parseCount(
                                 Text.of(call.argument(5)), "COUNT", Steps.RESULTS_MAX)
                         : 0;
-        // A later read of the same cursor must not overtake this one.
-        call.reply().stopDeferring();
+        if (!call.reply().isDeferred() && !call.caller().mayContinueLater()) {
+            // In a transaction or script, a later read of the cursor would overtake a deferred one.
+            call.reply().stopDeferring();
+        }
         try (var reader = new IndexReader(call.database(), index, new Effort(call.reply(), 0))) {
             var page = new ArrayList<Row>();
             int end = fill(page, count == 0 ? cursor.pageRows() : count, cursor, reader);
@@ -61,7 +63,7 @@ record CursorCommands(Cursors cursors) {
                     page,
                     new Source(stillMatching(cursor, reader, List.of())),
                     isLast ? 0 : id);
-            change(call, id, cursor, isLast ? null : cursor.from(end));
+            change(call, reader.effort().deferredMillis(), id, cursor, isLast ? null : cursor.from(end));
         }
     }
 
@@ -69,7 +71,7 @@ record CursorCommands(Cursors cursors) {
         Cursors.Cursor cursor =
                 find(call, IndexCommands.readable(call, 2), "ERR Cursor does not exist");
         call.reply().ok();
-        change(call, call.integer(3), cursor, null);
+        change(call, 0, call.integer(3), cursor, null);
     }
 
     /** Fills a page, and returns how many of the cursor's rows that has taken. */
@@ -122,8 +124,8 @@ record CursorCommands(Cursors cursors) {
     }
 
     private void change(
-            Call call, long id, Cursors.@Nullable Cursor before, Cursors.@Nullable Cursor after) {
-        long now = call.now();
+            Call call, long spentMillis, long id, Cursors.@Nullable Cursor before, Cursors.@Nullable Cursor after) {
+        long now = call.now() + spentMillis;
         call.caller()
                 .changeMemory(
                         () -> cursors.set(id, after, now), () -> cursors.set(id, before, now));

@@ -51,7 +51,7 @@ public final class IndexCommands {
         group.write("ft.dropindex", -2, "index [DD]")
                 .allKeys()
                 .dangerous()
-                .runs(call -> drop(call, searches.cursors()));
+                .runs(call -> drop(call, searches));
         group.grow("ft.aliasadd", 3, "alias index")
                 .allKeys()
                 .ordinary()
@@ -61,6 +61,7 @@ public final class IndexCommands {
                 .ordinary()
                 .runs(call -> AliasCommands.set(call, true));
         group.write("ft.aliasdel", 2, "alias").allKeys().ordinary().runs(AliasCommands::delete);
+        group.read("ft.aliaslist", 2, "index").allKeys().ordinary().runs(AliasCommands::list);
         group.read("ft._list", 1, "")
                 .allKeys()
                 .ordinary(Flag.JOINS_REPLIES)
@@ -188,16 +189,27 @@ public final class IndexCommands {
         call.reply().ok();
     }
 
-    private static void drop(Call call, Cursors cursors) {
+    private static void drop(Call call, Searches searches) {
         boolean deletesKeys = call.count() == 3 && call.keyword(2).equals("DD");
         // redis-py sends an empty argument in place of DD.
         if (call.count() > 3
                 || (call.count() == 3 && !deletesKeys && call.argument(2).length > 0)) {
             throw CommandException.syntax();
         }
-        Index index = find(call, 1);
-        if (index == null) {
+        // Between two steps, another client may give the name to another index.
+        Long begun = searches.drops().get(call.request());
+        Index index =
+                begun == null
+                        ? find(call, 1)
+                        : Catalog.of(call.database()).stream()
+                                .filter(other -> other.definition().id() == begun)
+                                .findAny()
+                                .orElse(null);
+        if (index == null && begun == null) {
             throw new CommandException("Unknown Index name");
+        } else if (index == null) {
+            call.reply().ok();
+            return;
         }
         authorize(call, index.schema(), Permission.READ_WRITE);
         if (deletesKeys) {
@@ -207,9 +219,10 @@ public final class IndexCommands {
                 && call.caller().mayContinueLater()
                 && index.dropSomeKeys(call.database())) {
             call.continueLater();
+            call.defer(() -> searches.drops().put(call.request(), index.definition().id()));
         } else {
             index.drop(call.database(), deletesKeys);
-            call.defer(() -> cursors.removeAll(index.definition().id()));
+            call.defer(() -> searches.cursors().removeAll(index.definition().id()));
         }
         call.reply().ok();
     }

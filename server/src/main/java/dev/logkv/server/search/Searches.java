@@ -1,8 +1,15 @@
 package dev.logkv.server.search;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 /** What the searches of one server share. Thread-safe. */
 public final class Searches {
     private final Cursors cursors = new Cursors();
+    
+    /** The id of the index that each unfinished {@code FT.DROPINDEX} request has begun to drop. */
+    private final Map<byte[][], Long> drops = Collections.synchronizedMap(new WeakHashMap<>());
+
     private volatile int defaultDialect = 1;
 
     public int defaultDialect() {
@@ -15,5 +22,9 @@ public final class Searches {
 
     Cursors cursors() {
         return cursors;
+    }
+
+    Map<byte[][], Long> drops() {
+        return drops;
     }
 }

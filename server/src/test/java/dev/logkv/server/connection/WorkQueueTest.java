@@ -32,4 +32,18 @@ class WorkQueueTest {
 
         assertThat(List.of(second.await(1), third.await(1))).containsExactly(true, true);
     }
+
+    @Test
+    void stalledReads_freeTheirCores_butNotTheirMemory() throws InterruptedException {
+        first.use(60);
+        first.stall();
+        assertThat(third.await(1)).isTrue();
+        second.use(60);
+        second.stall();
+        assertThat(third.await(1)).isFalse();
+
+        first.leave();
+
+        assertThat(third.await(1)).isTrue();
+    }
 }

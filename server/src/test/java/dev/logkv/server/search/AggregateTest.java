@@ -60,6 +60,8 @@ class AggregateTest {
                     timefmt(0, '%a %e %b %y, %I%p %%');         Thu  1 Jan 70, 12AM %
                     parsetime('20231114 10pm', '%Y%m%d %I%p');  1699999200
                     parsetime('2023-13-01', '%F');              nil
+                    parsetime('+2500', '%z');                   nil
+                    timefmt(864000, '%e%H');                    1100
                     geodistance(@at, 10.75, 60.91);             111226.3
                     geodistance(0, 0, '0,0');                   0
                     geodistance(@at, 'Oslo');                   nan
@@ -238,5 +240,13 @@ class AggregateTest {
 
     private String call(Object... arguments) {
         return server.client().call(arguments);
+    }
+
+    @Test
+    void contains_ofALongPart_isRefused() {
+        String expression = "contains('a', '" + "a".repeat(1025) + "')";
+
+        assertThat(call("FT.AGGREGATE", "i", "*", "APPLY", expression, "AS", "x"))
+                .contains("at most 1024 bytes");
     }
 }

@@ -59,19 +59,7 @@ class BusySearchTest {
     @Test
     void dropWithKeys_letsOthersRunBetweenItsSteps_andLeavesTheIndexUsable() {
         server.run("SET other 1");
-        RespClient dropping = server.connect();
-        server.run("CLIENT PAUSE 600000 WRITE");
-        RespClient pausing = server.connect();
-        dropping.send("FT.DROPINDEX", "i", "DD").flush();
-        server.client().runUntil("INFO clients", reply -> reply.contains("blocked_clients:1"));
-        pausing.send("MULTI")
-                .send("DEL", "none")
-                .send("CLIENT", "PAUSE", 600000, "WRITE")
-                .send("EXEC")
-                .flush();
-        server.client().runUntil("INFO clients", reply -> reply.contains("blocked_clients:2"));
-        server.run("CLIENT UNPAUSE");
-        pausing.read(4);
+        RespClient dropping = beginDrop("i");
 
         long left = Long.parseLong(server.run("DBSIZE").substring(1)) - 1;
         assertThat(left).isStrictlyBetween(0L, (long) KEYS);
@@ -90,6 +78,49 @@ class BusySearchTest {
         List.of("MULTI", "FT.DROPINDEX i DD", "DBSIZE").forEach(server::run);
 
         server.expect("EXEC", "[+OK, :0]");
+    }
+
+    @Test
+    void dropWithKeys_whoseAliasMovesMeanwhile_keepsToItsIndex() {
+        List.of("FT.CREATE j PREFIX 1 j SCHEMA t TAG", "HSET j1 t a", "FT.ALIASADD live i")
+                .forEach(server::run);
+
+        RespClient dropping = beginDrop("live", "FT.ALIASUPDATE", "live", "j");
+        server.run("CLIENT UNPAUSE");
+
+        assertThat(dropping.read()).isEqualTo("+OK");
+        server.expect("FT._LIST", "[j]");
+        server.expect("KEYS *", "[j1]");
+    }
+
+    @Test
+    void cursor_whoseLargeReadsArePipelined_returnsEachRowOnce() {
+        String first = server.run("FT.AGGREGATE i * LOAD 1 w SORTBY 1 @n MAX 9999 WITHCURSOR COUNT 1");
+        String id = first.replaceFirst(".*:(\\d+)]$", "$1");
+
+        server.client().send("FT.CURSOR", "READ", "i", id, "COUNT", 1500);
+        server.client().send("FT.CURSOR", "READ", "i", id, "COUNT", 1500).flush();
+
+        assertThat(server.client().read()).contains("n, 1500]", id).doesNotContain("n, 1501]");
+        assertThat(server.client().read()).endsWith(":0]").doesNotContain("n, 1500]");
+    }
+
+    /** Takes the first step of a drop, runs a command if one is given, and pauses writes. */
+    private RespClient beginDrop(String name, Object... command) {
+        RespClient dropping = server.connect();
+        server.run("CLIENT PAUSE 600000 WRITE");
+        RespClient pausing = server.connect();
+        dropping.send("FT.DROPINDEX", name, "DD").flush();
+        server.client().runUntil("INFO clients", reply -> reply.contains("blocked_clients:1"));
+        pausing.send("MULTI")
+                .send(command.length > 0 ? command : new Object[] {"DEL", "none"})
+                .send("CLIENT", "PAUSE", 600000, "WRITE")
+                .send("EXEC")
+                .flush();
+        server.client().runUntil("INFO clients", reply -> reply.contains("blocked_clients:2"));
+        server.run("CLIENT UNPAUSE");
+        pausing.read(4);
+        return dropping;
     }
 
     private void send(IntFunction<List<Object>> command) {

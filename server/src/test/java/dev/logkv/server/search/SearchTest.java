@@ -72,6 +72,7 @@ class SearchTest {
                     2; *ing;                     k1
                     1; @body:*og* after;         k2
                     2; "dogs_"*;                 k2
+                    2; "cat sleeps"*;            k1
                     2; @t:{*\\-d | *x*};         k3
                     2; @t:{*"-"*};               k3
                     2; %cot%;                    k2 k1
@@ -553,5 +554,23 @@ class SearchTest {
 
     private String call(Object... arguments) {
         return server.client().call(arguments);
+    }
+
+    @Test
+    void sortBy_withMissingValuesAndDeletedKeys_findsEveryDocument() {
+        server.run("FT.CREATE j ON JSON PREFIX 1 j SCHEMA $.n AS n NUMERIC");
+        for (int i = 1; i < 300; i++) {
+            call("JSON.SET", "j" + i, "$", i >= 130 && i < 150 ? "{\"n\":" + i + "}" : "{}");
+        }
+        IntStream.rangeClosed(9, 108).forEach(i -> call("DEL", "j" + i));
+
+        assertThat(server.run("FT.SEARCH j * SORTBY n LIMIT 0 30")).startsWith("[:199, j130,");
+    }
+
+    @Test
+    void aliasList_namesTheAliasesOfOneIndex() {
+        server.run("FT.ALIASADD live i");
+
+        server.expect("FT.ALIASLIST i", "[live]");
     }
 }

@@ -203,6 +203,9 @@ public final class ExpressionParser {
                 bytes += values.getLast().bytes();
             }
             source.budget().unreserve(bytes);
+            // At worst, a function compares each byte of its first argument with all the others.
+            long first = values.getFirst().bytes();
+            source.effort().spend(first * Math.min(bytes - first, 2048) / 4096);
             return function.apply(values);
         };
     }

@@ -29,6 +29,9 @@ final class Functions {
     /** The limit for the result of {@code split}. */
     private static final int PARTS_MAX = 25_000;
 
+    /** The limit for a text that a function looks for, which takes time for each of its bytes. */
+    private static final int SOUGHT_BYTES_MAX = 1024;
+
     /** Later times are beyond the calendar of {@link LocalDateTime}. */
     private static final double SECONDS_MAX = 1e16;
 
@@ -114,6 +117,15 @@ final class Functions {
                 "ERR Invalid type for argument " + position + " of a function: expected a string");
     }
 
+    private static String sought(List<Value> values, int position) {
+        String text = text(values, position);
+        if (text.length() > SOUGHT_BYTES_MAX) {
+            throw new CommandException(
+                    "ERR a function can look for at most " + SOUGHT_BYTES_MAX + " bytes");
+        }
+        return text;
+    }
+
     private static Definition numeric(DoubleUnaryOperator operator) {
         return new Definition(
                 1, 1, values -> new Value.Num(operator.applyAsDouble(values.getFirst().number())));
@@ -149,7 +161,7 @@ final class Functions {
     /** Counts the occurrences of a part, which may overlap. */
     private static Value contains(List<Value> values) {
         String whole = text(values, 0);
-        String part = text(values, 1);
+        String part = sought(values, 1);
         int count = 0;
         for (int at = whole.indexOf(part);
                 at >= 0;
@@ -180,11 +192,11 @@ final class Functions {
      * Splits at any of some separators, strips some bytes from each part, and drops empty parts.
      */
     private static Value split(List<Value> values) {
-        String stripped = values.size() > 2 ? text(values, 2) : " ";
+        String stripped = values.size() > 2 ? sought(values, 2) : " ";
         var parts = new ArrayList<Value>();
         for (var tokens =
                         new StringTokenizer(
-                                text(values, 0), values.size() > 1 ? text(values, 1) : ",");
+                                text(values, 0), values.size() > 1 ? sought(values, 1) : ",");
                 tokens.hasMoreTokens(); ) {
             String part = tokens.nextToken();
             int from = 0;

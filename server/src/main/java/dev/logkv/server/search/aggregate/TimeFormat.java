@@ -29,18 +29,22 @@ final class TimeFormat {
 
     /** Returns the seconds since 1970, or nil if the text does not start with such a time. */
     static Value parse(String text, String format) {
-        TemporalAccessor parsed = formatter(format).parseUnresolved(text, new ParsePosition(0));
-        if (parsed == null) {
+        try {
+            TemporalAccessor parsed = formatter(format).parseUnresolved(text, new ParsePosition(0));
+            return parsed == null ? new Value.Nil() : new Value.Num((double) seconds(parsed));
+        } catch (DateTimeException _) {
             return new Value.Nil();
         }
+    }
+
+    private static long seconds(TemporalAccessor parsed) {
         // The defaults are those of Redis: the day before January 1, 1900. It ignores an offset.
         ToLongBiFunction<ChronoField, Integer> read =
                 (field, absent) ->
                         parsed.isSupported(field)
                                 ? field.checkValidValue(parsed.getLong(field))
                                 : absent;
-        try {
-            LocalDateTime time =
+LocalDateTime time =
                     LocalDateTime.of(
                                     (int) read.applyAsLong(ChronoField.YEAR, 1900),
                                     (int) read.applyAsLong(ChronoField.MONTH_OF_YEAR, 1),
@@ -58,14 +62,9 @@ final class TimeFormat {
                                             + 12 * read.applyAsLong(ChronoField.AMPM_OF_DAY, 0))
                             .plusMinutes(read.applyAsLong(ChronoField.MINUTE_OF_HOUR, 0))
                             .plusSeconds(read.applyAsLong(ChronoField.SECOND_OF_MINUTE, 0));
-            return new Value.Num(
-                    (double)
-                            (parsed.isSupported(ChronoField.INSTANT_SECONDS)
+            return parsed.isSupported(ChronoField.INSTANT_SECONDS)
                                     ? parsed.getLong(ChronoField.INSTANT_SECONDS)
-                                    : time.toEpochSecond(ZoneOffset.UTC)));
-        } catch (DateTimeException _) {
-            return new Value.Nil();
-        }
+                                    : time.toEpochSecond(ZoneOffset.UTC);
     }
 
     private static DateTimeFormatter formatter(String format) {
@@ -91,6 +90,7 @@ final class TimeFormat {
                     case 'u' -> builder.appendValue(ChronoField.DAY_OF_WEEK);
                     case 'V' -> builder.appendValue(IsoFields.WEEK_OF_WEEK_BASED_YEAR, 2);
                     case 'G' -> builder.appendValue(IsoFields.WEEK_BASED_YEAR);
+                    case 'e' -> builder.append(DateTimeFormatter.ofPattern("ppd"));
                     case 'y' -> builder.appendValueReduced(ChronoField.YEAR, 2, 2, 1969);
                     default -> builder.appendPattern(pattern(directive));
                 };
@@ -103,7 +103,6 @@ final class TimeFormat {
             case 'b', 'h' -> "MMM";
             case 'B' -> "MMMM";
             case 'd' -> "dd";
-            case 'e' -> "ppd";
             case 'j' -> "DDD";
             case 'a' -> "EEE";
             case 'A' -> "EEEE";

@@ -36,6 +36,11 @@ public final class Effort {
         return bytes / BYTES_PER_STEP;
     }
 
+    /** Returns how long a deferred read has queued and run, or 0 for any other. */
+    public long deferredMillis() {
+        return reply.isDeferred() ? (System.nanoTime() - startNanos) / 1_000_000 : 0;
+    }
+
     /** Counts work that is done or about to be done. */
     public void spend(long steps) {
         stepsLeft -= steps;

@@ -96,6 +96,9 @@ public final class IndexReader implements AutoCloseable {
         boolean isDense = gap > 0 && gap <= (documents == null ? Effort.GET : 2 * Effort.SEEK);
         denseRequests = isDense ? denseRequests + 1 : 0;
         lastNumber = number;
+        if (gap <= 0) {
+            close(); // the scan has passed the documents that may be requested next
+        }
         while (!readAhead.isEmpty() && readAhead.getFirst().number() < number) {
             readAhead.removeFirst();
         }

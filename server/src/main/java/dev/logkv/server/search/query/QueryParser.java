@@ -26,6 +26,7 @@ public final class QueryParser {
     private static final String OPERATORS = "()|-~@$*%\"'\\{}[]=:";
 
     private static final Pattern ESCAPED_CONTROL = Pattern.compile("\\\\\\p{Cntrl}");
+    private static final Pattern SPACE = Pattern.compile("(?<!\\\\)\\s");
 
     private final Scanner in;
     private final boolean isFirstDialect;
@@ -145,7 +146,7 @@ public final class QueryParser {
     }
 
     private Query phrase(List<String> fields, String text) {
-        if (in.current() == '*' && in.accept("*")) {
+        if (in.current() == '*' && !SPACE.matcher(text).find() && in.accept("*")) {
             return new Query.Word(
                     fields,
                     new Query.Term(Words.lowerCase(Scanner.unescape(text)), false, true, 0));
