@@ -57,7 +57,7 @@ def service_without_a_password_runs_bullmq() -> None:
 
 def service_with_a_bind_mount_of_root() -> None:
     server = up("social").ready()
-    expect("'save' is unnecessary", server.log())
+    expect("save is set to 60 1", server.log())
     assert Path("social/store").stat().st_uid == 10001
     status = run(*server("cat", "/proc/1/status"))
     expect("Uid:\t10001\t10001\t10001", status)

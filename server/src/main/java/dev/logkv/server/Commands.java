@@ -88,6 +88,7 @@ final class Commands {
         var persistence =
                 new PersistenceCommands(
                         deployment, node.clock(), node.statistics(), node.loop(), node.failures());
+        core.shutdown().saveIf(persistence.savePoints()::exist);
         declare(
                 core.commands(),
                 Receiver.of(
@@ -136,8 +137,7 @@ final class Commands {
         TrackingCommands.declare(
                 table, node.map(n -> new TrackingCommands(n.clients(), n.tracking())));
         CommandTableCommands.declare(table);
-        ConfigCommands.declare(
-                table, server.map(s -> config(s.node(), s.deployment(), nodeLimits, searches)));
+        ConfigCommands.declare(table, server.map(s -> config(s, nodeLimits, searches)));
         InfoCommand.declare(table, server.map(s -> info(s, table)));
         PersistenceCommands.declare(table, server.map(Server::persistence));
         ShutdownCommand.declare(table, server.map(Server::shutdown));
@@ -198,7 +198,8 @@ final class Commands {
     }
 
     private static ConfigCommands config(
-            Node node, Deployment deployment, StreamNodeLimits nodeLimits, Searches searches) {
+            Server server, StreamNodeLimits nodeLimits, Searches searches) {
+        Node node = server.node();
         return new ConfigCommands(
                 Settings.of(
                         node.statistics(),
@@ -208,9 +209,10 @@ final class Commands {
                         node.tracking().table(),
                         node.pubSub(),
                         node.staleReads(),
-                        deployment,
+                        server.deployment(),
                         nodeLimits,
-                        searches),
+                        searches,
+                        server.persistence()),
                 node.statistics(),
                 node.cluster());
     }

@@ -13,6 +13,7 @@ import dev.logkv.server.lane.HomeBackend;
 import dev.logkv.server.lane.LoadingBackend;
 import dev.logkv.server.lane.LocalBackend;
 import dev.logkv.server.load.RepairPass;
+import dev.logkv.server.load.SnapshotFile;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.net.CertificateWatch;
 import dev.logkv.server.net.EventLoops;
@@ -79,7 +80,7 @@ public final class LogKVServer implements AutoCloseable {
     private final SocketThreads sockets;
     private final @Nullable Cluster cluster;
     private final Core core;
-    private final Consumer<LogKV> afterSave;
+    private final @Nullable SnapshotFile snapshotFile;
     private final Listener listener;
     private final CertificateWatch certificates;
     private final Compactions compactions;
@@ -150,7 +151,7 @@ public final class LogKVServer implements AutoCloseable {
             // registered before the listener's, which closes the sockets.
             loop.onShortage(_ -> sockets.passOutput());
             sockets.start();
-            afterSave = options.get(Option.AFTER_SAVE);
+            snapshotFile = options.find(Option.SNAPSHOT_FILE);
             compactions = new Compactions(core.stores(), cluster);
             backups = new Backups(options.find(Option.BACKUP), core.stores(), cluster);
             listener =
@@ -233,7 +234,7 @@ public final class LogKVServer implements AutoCloseable {
                         fixedSettings(options),
                         compactions,
                         backups,
-                        options.get(Option.AFTER_SAVE));
+                        snapshotFile);
         String exposed = options.ports().exposedAddress();
         if (exposed != null && node.acl().users().all().stream().anyMatch(User::isOpen)) {
             LOG.log(
@@ -571,8 +572,8 @@ public final class LogKVServer implements AutoCloseable {
                     && store.stats().readOnlyReason().isEmpty()) {
                 store.sync();
             }
-            if (store != null && core.shutdown().wantsSave()) {
-                afterSave.accept(store);
+            if (store != null && snapshotFile != null && core.shutdown().wantsSave()) {
+                snapshotFile.saveAtStop(store);
             }
         } catch (RuntimeException | Error e) {
             ended.completeExceptionally(e);

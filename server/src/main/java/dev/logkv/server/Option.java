@@ -2,7 +2,6 @@ package dev.logkv.server;
 
 import dev.logkv.Compression;
 import dev.logkv.Durability;
-import dev.logkv.LogKV;
 import dev.logkv.Options;
 import dev.logkv.server.acl.User;
 import dev.logkv.server.client.Endpoint;
@@ -11,6 +10,7 @@ import dev.logkv.server.connection.Clients;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.lane.ShardThreads;
+import dev.logkv.server.load.SnapshotFile;
 import dev.logkv.server.net.SocketThreads;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
@@ -99,7 +99,7 @@ final class Option<T> {
     static final Option<Backups.Target> BACKUP = new Option<>();
     static final Option<Consumer<Path>> RESTORE = new Option<>();
 
-    static final Option<Consumer<LogKV>> AFTER_SAVE = of(_ -> {});
+    static final Option<SnapshotFile> SNAPSHOT_FILE = new Option<>();
     static final Option<Map<String, String>> SNAPSHOT_SETTINGS = of(Map.of());
     static final Option<Boolean> JSON_TYPE = of(true);
 

@@ -15,6 +15,7 @@ import dev.logkv.server.connection.Limits;
 import dev.logkv.server.control.Backups;
 import dev.logkv.server.keyspace.EvictionPolicy;
 import dev.logkv.server.load.EmptyStart;
+import dev.logkv.server.load.SnapshotFile;
 import dev.logkv.server.net.Tls;
 import dev.logkv.server.net.TlsFiles;
 import dev.logkv.server.net.UnixSocket;
@@ -483,7 +484,8 @@ public final class ServerOptions {
 
         /**
          * Makes {@code SAVE}, {@code BGSAVE} and {@code SHUTDOWN SAVE} write a copy of a standalone
-         * server's store after their fsync.
+         * server's store after their fsync. So do the save points of {@code CONFIG SET save}, and a
+         * stop while there are any. A node of a cluster refuses saves instead.
          *
          * @param file what {@code CONFIG GET} reports as {@code dir} and {@code dbfilename}
          * @param writer writes that file. It runs beside the commands, and its exception fails the
@@ -491,7 +493,9 @@ public final class ServerOptions {
          */
         public Builder snapshotFile(Path file, Consumer<LogKV> writer) {
             Path absolute = file.toAbsolutePath().normalize();
-            return set(Option.AFTER_SAVE, Objects.requireNonNull(writer))
+            return set(
+                            Option.SNAPSHOT_FILE,
+                            writer instanceof SnapshotFile own ? own : writer::accept)
                     .set(
                             Option.SNAPSHOT_SETTINGS,
                             Map.of(

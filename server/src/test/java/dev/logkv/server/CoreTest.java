@@ -76,7 +76,7 @@ class CoreTest {
                         Map.of(),
                         new Compactions(core.stores(), null),
                         new Backups(null, core.stores(), null),
-                        _ -> {}));
+                        null));
     }
 
     @BeforeEach

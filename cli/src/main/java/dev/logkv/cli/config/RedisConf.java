@@ -69,8 +69,8 @@ final class RedisConf {
     }
 
     /**
-     * Returns the directives by name. If a name is repeated, the last directive wins. Each user and
-     * each module has its own key, such as {@code "user NAME"}.
+     * Returns the directives by name. If a name is repeated, the last directive wins, except for
+     * {@code save}. Each user and each module has its own key, such as {@code "user NAME"}.
      */
     Map<String, Directive> directives() {
         return directives;
@@ -137,6 +137,16 @@ final class RedisConf {
             addFile(directive.value(), true);
         } else if (directive.name().matches("user|loadmodule") && words.size() > 1) {
             directives.put(directive.name() + " " + words.get(1), directive);
+        } else if (directive.name().equals("save") && !directive.value().isEmpty()) {
+            // The lines add up, until an empty one.
+            directives.merge(
+                    "save",
+                    directive,
+                    (old, more) ->
+                            new Directive(
+                                    "save",
+                                    List.of((old.value() + " " + more.value()).strip()),
+                                    origin));
         } else {
             directives.put(directive.name(), directive);
             if (directive.name().equals("dir")) {

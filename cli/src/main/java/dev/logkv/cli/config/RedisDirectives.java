@@ -21,6 +21,13 @@ final class RedisDirectives {
                     "unixsocket", "unix-socket",
                     "unixsocketperm", "unix-socket-mode");
 
+    /** Maps the search module's arguments that change results to their directives. */
+    static final Map<String, String> OF_SEARCH_ARGUMENTS =
+            Map.of(
+                    "DEFAULT_DIALECT", "search-default-dialect",
+                    "DEFAULT_SCORER", "search-default-scorer",
+                    "MINSTEMLEN", "search-min-stem-len");
+
     /** The directives that have no LogKV setting, and are applied with {@code CONFIG SET}. */
     static final Pattern PARAMETERS =
             Pattern.compile(
@@ -148,13 +155,16 @@ final class RedisDirectives {
 
     /**
      * Returns the only accepted value of a directive that LogKV cannot apply, or null for other
-     * directives. Ignoring any other value could lose data, weaken security or strand clients.
+     * directives. Ignoring any other value could lose data, change results, weaken security or
+     * strand clients.
      */
     private static @Nullable String neutralValue(String name) {
         return switch (name) {
             case "acl-pubsub-default" -> "resetchannels";
             case "replicaof", "slaveof" -> "no one";
             case "tls-auth-clients-user" -> "off";
+            case "search-default-scorer" -> "bm25std";
+            case "search-min-stem-len" -> "4";
             case "tls-session-caching" -> Schema.YES;
             case "cluster-enabled",
                     "import-mode",

@@ -99,6 +99,15 @@ public final class RedisSettings {
                 .formatted(System.getProperty("user.name"));
     }
 
+    /** Returns the save points, as {@code CONFIG SET} takes them. */
+    public String savePoints() {
+        return value("save", "3600 1 300 100 60 10000");
+    }
+
+    public boolean isAppendOnly() {
+        return value("appendonly", "").equalsIgnoreCase(Schema.YES);
+    }
+
     /** Returns the parameters to set with {@code CONFIG SET}. */
     public Map<String, String> parameters() {
         return parameters;
@@ -245,10 +254,16 @@ public final class RedisSettings {
                     notes.add("the policy " + value + " is applied as " + nearest);
                 }
             }
-            case "save", "appendonly" ->
+            case "save" -> {
+                if (!value.matches("|\\d{1,18} \\d{1,18}( \\d{1,18} \\d{1,18}){0,99}")) {
+                    throw new IllegalArgumentException("'save' needs pairs of seconds and changes");
+                } else if (value.isEmpty()) {
+                    notes.add("'save' is empty, but a restart keeps all data");
+                }
+            }
+            case "appendonly" ->
                     notes.add(
-                            "'%s' is unnecessary: LogKV always writes to disk, so a restart keeps all data"
-                                    .formatted(name));
+                            "'appendonly' is unnecessary: LogKV always writes to disk, so a restart keeps all data");
             case "daemonize" -> {
                 if (value.equals(Schema.YES)) {
                     notes.add(
@@ -277,6 +292,15 @@ public final class RedisSettings {
                     "LogKV cannot apply 'loadmodule " + file + "'; LogKV has no modules");
         }
         modules.add(file);
+        // The search module also takes its settings as arguments.
+        List<String> words = directive.values();
+        for (int i = 1; i + 1 < words.size(); i++) {
+            String name =
+                    RedisDirectives.OF_SEARCH_ARGUMENTS.get(words.get(i).toUpperCase(Locale.ROOT));
+            if (name != null && !directives.containsKey(name)) {
+                add(new Directive(name, List.of(words.get(i + 1)), directive.origin()));
+            }
+        }
     }
 
     private void addOther(Directive directive) {

@@ -101,7 +101,7 @@ final class RedisFiles {
                     log.getLast()
                             + " is newer than Redis's snapshot; give '--appendonly yes' to load it, or '--appendonly no'");
         }
-        return setting.equalsIgnoreCase("yes") && !log.isEmpty() ? log : snapshot;
+        return redis.isAppendOnly() && !log.isEmpty() ? log : snapshot;
     }
 
     private static long lastModified(List<Path> files) {

@@ -104,12 +104,9 @@ final class RedisImport {
     /** Throws if a file is neither as it was loaded, nor from LogKV. */
     private void checkUnchanged(List<Path> files) throws IOException {
         boolean hasReceipt = Files.exists(receipt);
-        List<String> known = hasReceipt ? Files.readAllLines(receipt) : List.of();
+        Receipt known = Receipt.read(receipt);
         for (Path file : files) {
-            String identity = RedisFiles.identity(file, file);
-            if (!known.contains(identity)
-                    && !known.contains(RedisSnapshots.OWN + identity)
-                    && !RedisSnapshots.isPlaceholder(file)) {
+            if (!known.wasLoaded(file) && !known.isOwn(file)) {
                 throw CommandFailure.unusable(
                         String.format(
                                 Locale.ROOT,
@@ -129,15 +126,15 @@ final class RedisImport {
         List<String> identities = identities(RedisFiles.all(redis));
         start.begin();
         try {
-            String summary = SavedData.load(files, start.scratch(), options, hasJson, streams);
+            SavedData.Loaded loaded =
+                    SavedData.load(files, start.scratch(), options, hasJson, streams);
             if (!identities.equals(identities(RedisFiles.all(redis)))) {
                 throw CommandFailure.unusable(
                         "Redis's files changed while they were loaded; stop Redis first");
             }
-            start.writeReceipt(identities);
+            start.writeReceipt(Receipt.of(loaded.server(), identities).lines());
             start.installScratch();
-            ServerLog.info("loaded " + summary);
-
+            ServerLog.info("loaded " + loaded.summary());
         } catch (CommandFailure | LogKVException | IOException | UncheckedIOException e) {
             streams.say(
                     "cannot load the data of Redis, whose files are unchanged. Remove the cause that follows, or move all of them away to start empty");

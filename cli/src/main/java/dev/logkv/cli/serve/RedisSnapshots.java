@@ -4,36 +4,33 @@ import dev.logkv.LogKV;
 import dev.logkv.LogKVException;
 import dev.logkv.Snapshot;
 import dev.logkv.cli.command.Directories;
-import dev.logkv.cli.command.PrivateFiles;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.engine.tool.EngineTools;
-import dev.logkv.server.load.KeySaver;
-import java.io.BufferedOutputStream;
+import dev.logkv.server.load.SnapshotFile;
+import dev.logkv.server.rdb.RdbServer;
+import dev.logkv.server.resp.CommandException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
- * Keeps the files in Redis's directory truthful while LogKV serves in its place. It writes the
- * snapshot of {@code SAVE}. Redis's own files are renamed, and replaced by <em>placeholders</em>
- * that Redis refuses to load, so that it never serves the data from before LogKV. The receipt of
- * {@link RedisImport} marks the files that LogKV has written. Thread-safe.
+ * Keeps the files in Redis's directory truthful while LogKV serves in its place. Each is either a
+ * snapshot of the store, or a <em>placeholder</em> that Redis refuses to load. Redis's own files
+ * are renamed. The {@link Receipt} marks the files that LogKV has written. Thread-safe.
  */
-final class RedisSnapshots {
+final class RedisSnapshots implements SnapshotFile, AutoCloseable {
 
     static final String OLD_SUFFIX = ".before-logkv";
-
-    /** Precedes the identities of LogKV's own files in the receipt. */
-    static final String OWN = "logkv ";
 
     private static final String PLACEHOLDER =
             "LogKV has taken over from Redis, and has the newer data. Redis's files now end with "
@@ -42,9 +39,17 @@ final class RedisSnapshots {
 
     private final RedisSettings redis;
     private final Path receipt;
+    private final Set<String> warnings = new HashSet<>();
 
     /** The store's sequence number before this run's last save, or -1. */
     private long savedSequence = -1;
+
+    /** Whether the start has succeeded. Until then, the user may still need Redis's own files. */
+    private volatile boolean hasTakenOver;
+
+    private volatile boolean isOverdue;
+    private volatile boolean isStopping;
+    private volatile boolean isLastSaveDue;
 
     RedisSnapshots(RedisSettings redis, Path receipt) {
         this.redis = redis;
@@ -55,31 +60,26 @@ final class RedisSnapshots {
         return RedisFiles.snapshotPath(redis);
     }
 
-    /** Warns if a Redis could load a snapshot that may lack the store's latest writes. */
-    synchronized void warnIfOutdated(LogKV store) {
-        if (savedSequence != sequenceOf(store)
-                && file().toFile().isFile()
-                && file().toFile().length() != PLACEHOLDER.length()) {
-            ServerLog.warn(
-                    "%s has only the data of the last save. Before you move back to Redis, run SHUTDOWN SAVE"
-                            .formatted(file()));
-        }
-    }
-
-    private static long sequenceOf(LogKV store) {
-        try (Snapshot snapshot = store.snapshot()) {
-            return snapshot.sequence();
-        }
-    }
-
     static boolean isPlaceholder(Path file) throws IOException {
         return Files.size(file) == PLACEHOLDER.length()
                 && Files.readString(file, StandardCharsets.ISO_8859_1).equals(PLACEHOLDER);
     }
 
     /**
-     * Replaces Redis's own files with placeholders. A failure is logged, because the store is
-     * usable anyway.
+     * Replaces the append-only file that the last stop has left with a placeholder. Call this
+     * before the store is written.
+     */
+    synchronized void withdrawLog() throws IOException {
+        for (Path file : RedisFiles.appendOnly(redis)) {
+            if (Receipt.read(receipt).isOwn(file)) {
+                place(file);
+            }
+        }
+    }
+
+    /**
+     * Replaces Redis's own files with placeholders, once a standalone server has started. A failure
+     * is logged, because the store is usable anyway.
      */
     void retire() {
         try {
@@ -91,27 +91,161 @@ final class RedisSnapshots {
         }
     }
 
+    /** Replaces every file with a placeholder, for a node, which writes no snapshot. */
+    synchronized void retireAll() {
+        if (Files.notExists(receipt)) {
+            return; // no standalone server has used this directory
+        }
+        retire();
+        try {
+            withdrawLog();
+            if (Files.exists(file()) && !isPlaceholder(file())) {
+                setAside(file());
+                place(file());
+            }
+        } catch (IOException e) {
+            ServerLog.warn(
+                    "cannot replace the outdated %s, so delete it: %s"
+                            .formatted(file(), reason(e)));
+        }
+    }
+
+    @Override
+    public boolean isOverdue() {
+        return isOverdue;
+    }
+
+    @Override
+    public synchronized void accept(LogKV store) {
+        try {
+            save(store, () -> isLastSaveDue);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public synchronized void saveAtPoint(LogKV store) {
+        if (!hasTakenOver) {
+            throw new CommandException("ERR the server is still starting");
+        }
+        try {
+            save(store, () -> isStopping);
+        } catch (IOException e) {
+            giveUp();
+            throw failure(e);
+        }
+    }
+
+    /**
+     * Also leaves the snapshot as the append-only file, if Redis would load that. A kill during the
+     * save leaves placeholders.
+     */
+    @Override
+    public void saveAtStop(LogKV store) {
+        isStopping = true;
+        isLastSaveDue = true;
+        synchronized (this) {
+            try {
+                if (hasTakenOver && savedSequence != sequenceOf(store)) {
+                    place(file());
+                    ServerLog.info("the store is complete; writing " + file() + " for Redis");
+                    save(store, () -> false);
+                }
+                if (hasTakenOver && redis.isAppendOnly()) {
+                    Files.copy(file(), unfinishedFile(), StandardCopyOption.COPY_ATTRIBUTES);
+                    install(RedisFiles.appendOnly(redis).getFirst());
+                }
+            } catch (IOException e) {
+                giveUp();
+                throw failure(e);
+            }
+        }
+    }
+
+    /** Abandons the save of a save point, and waits until no save reads the store. */
+    @Override
+    public void close() {
+        isStopping = true;
+        synchronized (this) {
+            hasTakenOver = false;
+        }
+    }
+
     private synchronized void retireOrFail() throws IOException {
         Files.deleteIfExists(unfinishedFile());
         List<Path> log = RedisFiles.appendOnly(redis);
-        if (!areOwn(log)) {
-            Path manifest = RedisFiles.manifest(redis);
-            if (Files.exists(manifest)) {
-                Path directory = manifest.resolveSibling("");
-                setAside(directory);
-                Files.createDirectory(directory);
-                place(directory.resolve("placeholder.aof"));
-                Files.writeString(manifest, "file placeholder.aof seq 1 type b\n");
-            } else {
-                setAside(log.getFirst());
-                place(log.getFirst());
+        Path manifest = RedisFiles.manifest(redis);
+        if (!areOwn(log) && Files.notExists(manifest)) {
+            setAside(log.getFirst());
+            place(log.getFirst());
+        } else if (!areOwn(log) || (log.isEmpty() && redis.isAppendOnly())) {
+            // Without an append-only file, such a Redis would start empty.
+            if (!log.isEmpty()) {
+                setAside(manifest.resolveSibling(""));
+            }
+            Files.createDirectories(manifest.resolveSibling(""));
+            place(manifest.resolveSibling("placeholder.aof"));
+            Files.writeString(manifest, "file placeholder.aof seq 1 type b\n");
+        }
+        if (!areOwn(RedisFiles.snapshot(redis))) {
+            setAside(file());
+            place(file());
+        }
+        isOverdue = Files.exists(file()) && isPlaceholder(file());
+        hasTakenOver = true;
+    }
+
+    /** Withdraws the file after a failed save, because Redis would have had a newer one. */
+    private void giveUp() {
+        try {
+            Files.deleteIfExists(unfinishedFile());
+            if (hasTakenOver) {
+                place(file());
+                savedSequence = -1;
+                isOverdue = true;
+            }
+        } catch (IOException e) {
+            ServerLog.warn("%s is outdated, so delete it: %s".formatted(file(), reason(e)));
+        }
+    }
+
+    /** Replaces the snapshot file atomically with one of the store. */
+    private void save(LogKV store, BooleanSupplier isCancelled) throws IOException {
+        long sequence = sequenceOf(store);
+        retireOrFail();
+        RdbServer server = Receipt.read(receipt).server();
+        try {
+            SnapshotWriter.write(store, server, unfinishedFile(), isCancelled).stream()
+                    .filter(warnings::add)
+                    .forEach(warning -> ServerLog.warn(file() + ": " + warning));
+            install(file());
+        } finally {
+            Files.deleteIfExists(unfinishedFile());
+        }
+        savedSequence = sequence;
+        isOverdue = false;
+        ServerLog.info("saved " + file());
+    }
+
+    /**
+     * Gives the unfinished file its name. The receipt first lists it beside the present files, so
+     * that a kill leaves either as LogKV's own.
+     */
+    private void install(Path name) throws IOException {
+        try (FileChannel channel = FileChannel.open(unfinishedFile(), StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Receipt old = Receipt.read(receipt);
+        var identities = new ArrayList<>(List.of(RedisFiles.identity(unfinishedFile(), name)));
+        for (Path file : RedisFiles.all(redis)) {
+            if (old.isOwn(file)) {
+                identities.add(RedisFiles.identity(file, file));
             }
         }
-        Path snapshot = file();
-        if (!areOwn(RedisFiles.snapshot(redis))) {
-            setAside(snapshot);
-            place(snapshot);
-        }
+        Receipt.ofOwn(old.server(), identities).write(receipt);
+        EngineTools.move(unfinishedFile(), name);
+        Directories.sync(name.toAbsolutePath().resolveSibling(""));
     }
 
     private Path unfinishedFile() {
@@ -119,13 +253,19 @@ final class RedisSnapshots {
     }
 
     private boolean areOwn(List<Path> files) throws IOException {
-        List<String> known = Files.exists(receipt) ? Files.readAllLines(receipt) : List.of();
+        Receipt known = Receipt.read(receipt);
         for (Path file : files) {
-            if (!isPlaceholder(file) && !known.contains(OWN + RedisFiles.identity(file, file))) {
+            if (!known.isOwn(file)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static long sequenceOf(LogKV store) {
+        try (Snapshot snapshot = store.snapshot()) {
+            return snapshot.sequence();
+        }
     }
 
     private static void setAside(Path path) throws IOException {
@@ -139,81 +279,24 @@ final class RedisSnapshots {
                         .formatted(path, aside.getFileName()));
     }
 
+    /** Replaces a file atomically with a placeholder, or creates that. */
     private static void place(Path file) throws IOException {
-        Files.writeString(
-                file, PLACEHOLDER, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-        Directories.sync(file.toAbsolutePath().resolveSibling(""));
-    }
-
-    /** Replaces the snapshot file atomically with one of the store. */
-    synchronized void save(LogKV store) {
-        Path snapshot = file();
-        Path unfinished = unfinishedFile();
-        long sequence = sequenceOf(store);
-        try {
-            retireOrFail();
-            try {
-                write(store, unfinished);
-                record(unfinished, snapshot);
-                EngineTools.move(unfinished, snapshot);
-                Directories.sync(snapshot.toAbsolutePath().resolveSibling(""));
-                savedSequence = sequence;
-                ServerLog.info("saved " + snapshot);
-            } finally {
-                Files.deleteIfExists(unfinished);
-            }
-        } catch (IOException e) {
-            throw failure(snapshot, e);
-        } catch (UncheckedIOException e) {
-            throw failure(snapshot, Objects.requireNonNull(e.getCause()));
+        if (Files.notExists(file) || !isPlaceholder(file)) {
+            Path next = Path.of(file + ".new");
+            Files.writeString(
+                    next, PLACEHOLDER, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+            EngineTools.move(next, file);
+            Directories.sync(file.toAbsolutePath().resolveSibling(""));
         }
     }
 
-    private static LogKVException failure(Path snapshot, IOException cause) {
-        return new LogKVException.Io("cannot write " + snapshot + ": " + reason(cause), cause);
+    private LogKVException failure(IOException cause) {
+        return new LogKVException.Io("cannot write " + file() + ": " + reason(cause), cause);
     }
 
     private static String reason(IOException failure) {
         return failure instanceof FileSystemException refusal
                 ? EngineTools.explain(refusal)
                 : String.valueOf(failure.getMessage());
-    }
-
-    private static void write(LogKV store, Path file) throws IOException {
-        PrivateFiles.create(file);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            var out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
-            KeySaver.save(
-                    store,
-                    bytes -> {
-                        try {
-                            out.write(bytes);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
-            out.flush();
-            channel.force(true);
-        }
-    }
-
-    /**
-     * Lists the next snapshot in the receipt, beside the present one, so that a kill leaves either
-     * as LogKV's own.
-     */
-    private void record(Path unfinished, Path snapshot) throws IOException {
-        var lines = new ArrayList<>(List.of(OWN + RedisFiles.identity(unfinished, snapshot)));
-        if (Files.exists(snapshot)) {
-            lines.add(OWN + RedisFiles.identity(snapshot, snapshot));
-        }
-        Path next = Path.of(receipt + ".new");
-        Files.write(
-                next,
-                lines,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        EngineTools.move(next, receipt);
-        Directories.sync(receipt.resolveSibling(""));
     }
 }

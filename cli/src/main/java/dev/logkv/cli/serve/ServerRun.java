@@ -49,6 +49,7 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -91,12 +92,10 @@ final class ServerRun {
                         .orElse(null);
     }
 
-    private ServerOptions standaloneOptions() {
+    private ServerOptions options() {
         return snapshots == null
                 ? settings.options()
-                : settings.options().toBuilder()
-                        .snapshotFile(snapshots.file(), snapshots::save)
-                        .build();
+                : settings.options().toBuilder().snapshotFile(snapshots.file(), snapshots).build();
     }
 
     /** Checks the settings and reads the files that they name, but changes nothing. */
@@ -188,11 +187,12 @@ final class ServerRun {
     private void replaceRedis(RedisImport redis, Streams streams) throws IOException {
         List<Path> files = redis.filesToLoad();
         if (files.isEmpty()) {
+            Objects.requireNonNull(snapshots).withdrawLog();
             serveStore();
             return;
         }
         checkPortsAreFree();
-        try (LogKVServer server = LogKVServer.startLoading(standaloneOptions());
+        try (LogKVServer server = LogKVServer.startLoading(options());
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
             interruptAtTheEnd(server, streams);
@@ -248,7 +248,7 @@ final class ServerRun {
         }
         try (Stores.Session session = openStore();
                 var _ = firstStart.watch(session.db());
-                LogKVServer server = start(session.db(), standaloneOptions());
+                LogKVServer server = start(session.db(), options());
                 var warmUp = new WarmUp(scratchOptions())) {
             configure(server, warmUp);
             serveUntilStopped(server, session.db(), warmUp);
@@ -273,6 +273,7 @@ final class ServerRun {
     /** Passes Redis's parameters to a new standalone server, and lets a signal stop it. */
     private void configure(LogKVServer server, WarmUp warmUp) {
         setParameters(server);
+        given.redis().ifPresent(redis -> set(server, "save", redis.savePoints()));
         stop.onSignal(() -> {
             warmUp.stop();
             close(server);
@@ -288,10 +289,8 @@ final class ServerRun {
         if (given.orElse(WARM_UP, true)) {
             var _ = warmUp.startBeside(server::receivedBytes);
         }
-        server.awaitClose();
-        if (snapshots != null) {
-            server.close();
-            snapshots.warnIfOutdated(db);
+        try (var _ = snapshots) {
+            server.awaitClose();
         }
     }
 
@@ -301,7 +300,7 @@ final class ServerRun {
         }
         CountDownLatch stopping = limitStop();
         try (LogKVServer server =
-                store.whenClosed(() -> LogKVServer.start(store.directory(), settings.options()))) {
+                store.whenClosed(() -> LogKVServer.start(store.directory(), options()))) {
             stop.onSignal(() -> {
                 stopping.countDown();
                 close(server);
@@ -316,6 +315,7 @@ final class ServerRun {
                             "created a cluster; omit --cluster-init at this node's next start. Start each other node with an empty directory, and with its usual --cluster-peers or as in: logkv serve DIR --join "
                                     + memberAddress(server));
                 }
+                Optional.ofNullable(snapshots).ifPresent(RedisSnapshots::retireAll);
                 setParameters(server);
                 reportReady(server);
             }
@@ -417,7 +417,7 @@ final class ServerRun {
     private static void set(LogKVServer server, String parameter, String value) {
         try {
             server.execute("CONFIG", "SET", parameter, value);
-            ServerLog.info(parameter + " is set to " + value);
+            ServerLog.info(parameter + " is set to " + (value.isEmpty() ? "nothing" : value));
         } catch (ReplyException e) {
             throw CommandFailure.usage("invalid value for " + parameter + ": " + e.getMessage());
         }

@@ -142,8 +142,24 @@ class RedisSettingsTest {
                 .contains("port 2", "bind 127.0.0.1", "allow-no-password no", "scripts no");
         RedisSettings redis = Objects.requireNonNull(configuration.redis());
         assertThat(redis.parameters()).isEqualTo(Map.of("timeout", "60"));
+        assertThat(redis.savePoints()).isEmpty();
         assertThat(String.join("\n", redis.notes())).contains("a restart keeps all data", ": hz");
         assertThat(messages.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    @Test
+    void savePoints_addUp_andTheSearchModuleGivesItsDialect() throws IOException {
+        RedisSettings redis =
+                Objects.requireNonNull(
+                        apply(
+                                        Map.of(),
+                                        "--save 60 9",
+                                        "--save 5 1",
+                                        "--loadmodule redisearch.so DEFAULT_DIALECT 2")
+                                .redis());
+
+        assertThat(redis.savePoints()).isEqualTo("60 9 5 1");
+        assertThat(redis.parameters()).containsEntry("search-default-dialect", "2");
     }
 
     @Test

@@ -8,7 +8,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ public final class MockMaster implements AutoCloseable {
     private final Server data;
     private final StringBuilder stream = new StringBuilder();
     private final StringBuilder statistics = new StringBuilder();
+    private final Map<String, Object> answers = new HashMap<>();
     private String history = "first";
     private Socket replica;
     private int sent;
@@ -53,6 +56,11 @@ public final class MockMaster implements AutoCloseable {
         for (String name : names) {
             statistics.append("cmdstat_" + name + ":calls=" + count + ",rejected_calls=1\r\n");
         }
+    }
+
+    /** Gives a command a fixed reply. */
+    synchronized void answer(String command, Object reply) {
+        answers.put(List.of(command.split(" ")).toString(), reply);
     }
 
     /** Breaks the replication link, and continues with a replication id. */
@@ -132,6 +140,9 @@ public final class MockMaster implements AutoCloseable {
         if (text.contains("PAUSE")) {
             isPaused = words.contains("PAUSE") && !words.contains("0");
             return "OK";
+        }
+        if (answers.containsKey(text)) {
+            return answers.get(text);
         }
         return switch (text) {
             case "[INFO, server]" -> "redis_version:7.4.0";

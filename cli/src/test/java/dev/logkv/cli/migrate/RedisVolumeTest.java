@@ -5,12 +5,13 @@ import dev.logkv.build.InSuite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Starts a server on the files of Redis 8.8 or Valkey, and compares it with their writer. */
+/** Starts a server on the files of Redis or Valkey, and those on the server's files. */
 @InSuite("redis")
 class RedisVolumeTest {
     /** Commands that are logged in another form than they are sent. */
@@ -69,5 +70,59 @@ class RedisVolumeTest {
 
         Contents.of(List.of(logkv), 3)
                 .assertEqualTo(Contents.of(List.of(redis), 3), "seed " + seed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "redis-server, no",
+        "redis-server, yes",
+        "redis-server-8, no",
+        "redis-server-8, yes",
+        "valkey-server, no",
+        "valkey-server, yes"
+    })
+    void stop_leavesFilesFromWhichTheReplacedServerHasTheSameData(String program, String appendOnly)
+            throws Exception {
+        long seed = Effort.seed(1);
+        Server old = servers.program(program, temp, "--appendonly", appendOnly);
+        old.run("CONFIG SET appendonly no", "CONFIG SET appendonly " + appendOnly);
+        Servers.await(() ->
+                old.text("INFO persistence")
+                        .matches("(?s).*aof_rewrite_in_progress:0.*aof_rewrite_scheduled:0.*"));
+        new RandomKeyspace(new Random(seed), old).fill(100, 1000);
+        addBoundaries(old);
+        old.run("SAVE");
+        String directory = ((List<?>) old.call("CONFIG", "GET", "dir")).getLast().toString();
+        String[] settings = {"--dir", directory, "--appendonly", appendOnly};
+        Server logkv =
+                servers.logkvProcess(
+                        temp,
+                        Stream.concat(Stream.of("--as-redis-server"), Stream.of(settings))
+                                .toList());
+        logkv.run("FT.CREATE i PREFIX 1 none SCHEMA t TAG");
+        List.of(old, logkv).forEach(server -> server.run("SET late 1"));
+
+        servers.stopLastProcess();
+
+        Server back = servers.program(program, temp, settings);
+        Contents.of(List.of(back), 3).assertEqualTo(Contents.of(List.of(old), 3), "seed " + seed);
+    }
+
+    /** Adds strings of each length near one at which an encoding changes, in every type. */
+    private static void addBoundaries(Server server) {
+        for (int boundary : new int[] {64, 128, 4096, 16_384, 65_536, 2_097_152}) {
+            for (int length = boundary - 8; length <= boundary + 1; length++) {
+                String text = "x".repeat(length);
+                server.call("XADD", "stream", "*", "f", text);
+                if (boundary < 1 << 20) {
+                    server.call("XADD", "stream", "*", text, "v");
+                    server.call("SET", "string" + length, text);
+                    server.call("RPUSH", "list", text);
+                    server.call("SADD", "set", text);
+                    server.call("ZADD", "zset", length, text);
+                    server.call("HSET", "hash", text, text);
+                }
+            }
+        }
     }
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class Servers implements AfterEachCallback {
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private Process last;
 
     public static Cli.Result migrate(Server source, Server target, Object... options) {
         Stream<Object> command = Stream.of("migrate", source.url(), target.url());
@@ -168,12 +169,19 @@ public final class Servers implements AfterEachCallback {
         return new Server(keep(new Proxy(server.port, text, () -> {}, true)).port());
     }
 
+    /** Stops the process that was started last with a signal, and waits for its end. */
+    void stopLastProcess() throws InterruptedException {
+        last.destroy();
+        last.waitFor();
+    }
+
     private Server start(List<String> command, int port) throws Exception {
         Process process =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start();
+        last = process;
         started.push(() -> process.destroyForcibly().waitFor());
         Server server = keep(new Server(port));
         await(() -> {

@@ -10,18 +10,22 @@ import dev.logkv.cli.config.Configuration;
 import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.cli.console.Interruption;
 import dev.logkv.cli.console.Streams;
+import dev.logkv.cli.migrate.Server;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.Reply;
 import dev.logkv.server.ServerOptions;
+import dev.logkv.server.resp.Text;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +161,10 @@ class RedisImportTest {
         writeSnapshot("\7\3doc" + moduleId("ReJSON-RL") + "\5\2{}\0");
         assertThatThrownBy(() -> start(modules)).hasMessageContainingAll("'doc'", "RedisJSON 1");
         writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\5\3idx\0");
-        assertThatThrownBy(() -> start(modules)).hasMessageContaining("the module ft_index0");
+        assertThatThrownBy(() -> start(modules))
+                .hasMessageContaining("cannot load the search index");
+        writeSnapshot("\u00f7" + moduleId("Vk-Search") + "\2\2\5\3idx\0");
+        assertThatThrownBy(this::start).hasMessageContainingAll("Vk-Search", "logkv migrate");
         assertThat(volume).isDirectoryNotContaining("glob:**/store*");
 
         writeSnapshot("\u00f7" + moduleId("ft_index0") + "\2\2\2\0\0" + "\0\1k\1v");
@@ -243,7 +250,7 @@ class RedisImportTest {
                     var options =
                             ServerOptions.builder()
                                     .port(0)
-                                    .snapshotFile(snapshot, snapshots(start)::save);
+                                    .snapshotFile(snapshot, snapshots(start));
                     try (var server = LogKVServer.start(db, options.build())) {
                         server.execute("JSON.SET", "k", "$", "[7]");
                         server.execute("DEL", "list");
@@ -263,8 +270,140 @@ class RedisImportTest {
         assertThat(document()).isEqualTo("[7]");
     }
 
-    private RedisSnapshots snapshots(FirstStart start) {
-        return new RedisSnapshots(settings(List.of("--dir", volume.toString())), start.receipt());
+    @Test
+    void indexes_ofASnapshotAndALog_areCreated_andSurviveASave() throws IOException {
+        writeSnapshot(searchModule(27, 0x8, 0) + "\4\3n:1\1\1w\7the tea");
+        Files.writeString(
+                Files.move(volume.resolve("dump.rdb"), volume.resolve("appendonly.aof")),
+                log(
+                        "_FT._CREATEIFNX old SCHEMA t TAG",
+                        "FT._CREATEIFNX late SKIPINITIALSCAN SCHEMA t TAG",
+                        "_FT._ALTERIFNX notes SKIPINITIALSCAN SCHEMA ADD g GEO",
+                        "_FT._ALIASADDIFNX second notes",
+                        "_FT._DROPINDEXIFX old _FORCEKEEPDOCS"),
+                APPEND);
+        serving = (start, db) -> serveAndStop(start, db, "--appendonly", "yes");
+        assertThat(start("--appendonly", "yes")).isTrue();
+        Files.move(volume.resolve("store"), volume.resolve("away"));
+        serving = (start, _) -> start.succeed();
+
+        assertThat(start("--appendonly", "yes")).as("the stop has left a log").isTrue();
+
+        try (LogKV db = LogKV.open(volume.resolve("store"));
+                var server = LogKVServer.start(db, ServerOptions.builder().port(0).build());
+                var client = new Server(server.address().getPort())) {
+            assertThat(client.text("FT._LIST")).isEqualTo("[late, notes]");
+            assertThat(client.text("FT.SEARCH live the NOCONTENT")).isEqualTo("[1, n:1]");
+            assertThat(client.text("FT.SEARCH late * NOCONTENT")).isEqualTo("[1, n:1]");
+            assertThat(client.text("FT.INFO second"))
+                    .contains(
+                            "prefixes, [n:], default_language, german, default_score, 0.5",
+                            "w, attribute, words, type, TEXT, WEIGHT, 2, SORTABLE, NOSTEM]",
+                            "TAG, SEPARATOR, |, CASESENSITIVE, INDEXMISSING]",
+                            "HNSW, data_type, FLOAT64, dim, 3, distance_metric, COSINE]",
+                            "GEO");
+        }
+    }
+
+    @Test
+    void index_thatCannotBeCreated_stopsTheStart_withItsNameAndTheWayOn() throws IOException {
+        writeSnapshot(searchModule(27, 0x108, 0));
+        assertThatThrownBy(this::start)
+                .hasMessageContainingAll("'notes'", "synonyms", "FT.DROPINDEX");
+        writeSnapshot(searchModule(27, 0x8, 0x8));
+        assertThatThrownBy(this::start).hasMessageContaining("FT.DROPINDEX");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("'notes'", "PHONETIC");
+        writeSnapshot(searchModule(40, 0x8, 0));
+        assertThatThrownBy(this::start).hasMessageContainingAll("'notes'", "version 40");
+
+        assertThat(volume).isDirectoryNotContaining("glob:**/store*");
+    }
+
+    @Test
+    void appendOnlyFile_isAPlaceholderWhileTheServerRuns_andASnapshotAfterItsStop()
+            throws IOException {
+        Path log = volume.resolve("appendonlydir/placeholder.aof");
+        serving = (start, db) -> serveAndStop(start, db, "--appendonly", "yes");
+        start("--appendonly", "yes");
+        assertThat(log).hasSameBinaryContentAs(volume.resolve("dump.rdb"));
+        serving = (start, _) -> start.succeed();
+        assertThat(start("--appendonly", "yes"))
+                .as("its own files are no writes by Redis")
+                .isFalse();
+
+        var snapshots = snapshots(new FirstStart(volume.resolve("store")));
+        snapshots.withdrawLog();
+
+        assertThat(RedisSnapshots.isPlaceholder(log)).isTrue();
+        assertThat(RedisSnapshots.isPlaceholder(snapshots.file())).isFalse();
+        snapshots.retireAll();
+        assertThat(RedisSnapshots.isPlaceholder(snapshots.file())).as("on a node").isTrue();
+    }
+
+    @Test
+    void stop_beforeTheStartHasSucceeded_leavesRedisItsFiles() throws IOException {
+        Path snapshot = Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        serving = (start, db) -> snapshots(start).saveAtStop(db);
+
+        start();
+
+        assertThat(volume.toFile().list()).containsExactly("dump.rdb");
+        assertThat(snapshot).hasSameBinaryContentAs(SNAPSHOT);
+    }
+
+    /** Starts and stops a server with save points, as the command does. */
+    private void serveAndStop(FirstStart start, LogKV db, String... arguments) {
+        start.succeed();
+        RedisSnapshots snapshots = snapshots(start, arguments);
+        var options = ServerOptions.builder().port(0).snapshotFile(snapshots.file(), snapshots);
+        try (var server = LogKVServer.start(db, options.build())) {
+            server.execute("CONFIG", "SET", "save", "3600 1");
+            snapshots.retire();
+        }
+    }
+
+    /** Returns the state of Redis's search module, with one index of three fields. */
+    private static String searchModule(int version, int flags, int textOptions) {
+        List<Object> text = List.of("words\0", 1, "w\0", 1, 3 | textOptions, 0, 0, 2.0);
+        List<Object> tag = List.of("t\0", 0, 8, 0x200, -1, 7, "|");
+        List<Object> vector =
+                List.of("v\0", 0, 16, 0, -1, 24, 2, 1, 0, 1, 3, 2, 0, 16, 200, 10, 0.01, 1);
+        List<Object> rule = List.of("HASH\0", 1, "n:\0", 0, 0, 0, 0, 0.5, 9, 0);
+        var bytes = ByteBuffer.allocate(1024);
+        Stream.of(
+                        List.of(1, 1, "notes\0", flags, 3),
+                        text,
+                        tag,
+                        vector,
+                        rule,
+                        List.of(1, "und", 0, 1, "live\0"))
+                .flatMap(List::stream)
+                .forEach(field -> {
+                    var _ =
+                            switch (field) {
+                                case Integer number ->
+                                        bytes.put((byte) 2).put((byte) 0x81).putLong(number);
+                                case Double real ->
+                                        bytes.put((byte) 4)
+                                                .putLong(
+                                                        Long.reverseBytes(
+                                                                Double.doubleToLongBits(real)));
+                                default ->
+                                        bytes.put((byte) 5)
+                                                .put((byte) field.toString().length())
+                                                .put(Text.bytes(field.toString()));
+                            };
+                });
+        return "\u00f7"
+                + moduleId("ft_index0").substring(0, 8)
+                + (char) version
+                + Text.of(Arrays.copyOf(bytes.array(), bytes.position() + 1));
+    }
+
+    private RedisSnapshots snapshots(FirstStart start, String... arguments) {
+        var all = new ArrayList<>(List.of("--dir", volume.toString()));
+        all.addAll(List.of(arguments));
+        return new RedisSnapshots(settings(all), start.receipt());
     }
 
     private RedisSettings settings(List<String> arguments) {

@@ -314,8 +314,6 @@ public final class LargeReply {
             }
         }
 
-
-
         private void awaitRoom() {
             workNanos += System.nanoTime();
             try {

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /**
  * Decides which of the deferred reads that work for long, such as searches, may run. They run in
- * the order of their arrival, and only as many as cores and memory allow. The first one waits
- * only for the memory of reads whose clients are slow, which end or time out. Thread-safe.
+ * the order of their arrival, and only as many as cores and memory allow. The first one waits only
+ * for the memory of reads whose clients are slow, which end or time out. Thread-safe.
  */
 final class WorkQueue {
     private final int runningMax;
@@ -55,8 +55,6 @@ final class WorkQueue {
     /** The position of one read. */
     final class Place {
         private volatile long bytes;
-
-
 
         /** Records the read's working memory. */
         void use(long size) {

@@ -1,14 +1,13 @@
 package dev.logkv.server.control;
 
 import dev.logkv.Durability;
-import dev.logkv.LogKV;
 import dev.logkv.server.keyspace.Keyspace;
+import dev.logkv.server.load.SnapshotFile;
 import dev.logkv.server.node.DiskBound;
 import dev.logkv.server.node.Stores;
 import dev.logkv.server.spi.Cluster;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ public record Deployment(
         Map<String, String> portSettings,
         Compactions compactions,
         Backups backups,
-        Consumer<LogKV> afterSave) {
+        @Nullable SnapshotFile snapshotFile) {
 
     /** Returns whether the server acts as a Redis Cluster node, which redirects clients. */
     public boolean redirects() {

@@ -10,13 +10,14 @@ import dev.logkv.server.lane.Execution;
 import dev.logkv.server.resp.CommandException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code SHUTDOWN} by asking the host program to close the server. The stop is always
- * orderly, and only the option {@code SAVE} has an effect.
+ * orderly, and only the options {@code SAVE} and {@code NOSAVE} have an effect.
  */
 public final class ShutdownCommand {
     private static final System.Logger LOG = System.getLogger(ShutdownCommand.class.getName());
@@ -24,7 +25,7 @@ public final class ShutdownCommand {
 
     private @Nullable Runnable stop;
     private boolean isRequested;
-    private volatile boolean wantsSave;
+    private volatile BooleanSupplier wantsSave = () -> false;
 
     public static void declare(CommandTable table, Receiver<ShutdownCommand> self) {
         table.group(Group.SERVER)
@@ -39,9 +40,14 @@ public final class ShutdownCommand {
         stop = action;
     }
 
+    /** Sets whether a stop saves if no option says so. */
+    public void saveIf(BooleanSupplier condition) {
+        wantsSave = condition;
+    }
+
     /** Returns whether the server should save once it has stopped. */
     public boolean wantsSave() {
-        return wantsSave;
+        return wantsSave.getAsBoolean();
     }
 
     private void run(Call call) {
@@ -65,7 +71,9 @@ public final class ShutdownCommand {
         Execution execution = Execution.of(call);
         execution.afterCommit(stop);
         isRequested = true;
-        wantsSave = options.contains("SAVE");
+        if (options.contains("SAVE") || options.contains("NOSAVE")) {
+            wantsSave = () -> options.contains("SAVE");
+        }
         Client client = execution.client();
         LOG.log(
                 System.Logger.Level.INFO,

@@ -7,7 +7,12 @@ final class ListpackWriter {
     private static final int HEADER_BYTES = Integer.BYTES + Short.BYTES;
 
     private final ByteArrayOutputStream entries = new ByteArrayOutputStream();
+    private final boolean hasShortTrailers;
     private int count;
+
+    ListpackWriter(boolean hasShortTrailers) {
+        this.hasShortTrailers = hasShortTrailers;
+    }
 
     void add(long number) {
         int start = entries.size();
@@ -49,7 +54,10 @@ final class ListpackWriter {
 
     private void endEntry(int start) {
         int bytes = entries.size() - start;
-        int last = PackedReader.trailerBytes(bytes) - 1;
+        int last =
+                hasShortTrailers
+                        ? (Integer.SIZE - 1 - Integer.numberOfLeadingZeros(bytes)) / 7
+                        : PackedReader.trailerBytes(bytes) - 1;
         for (int i = last; i >= 0; i--) {
             entries.write(((bytes >>> (7 * i)) & 0x7f) | (i == last ? 0 : 0x80));
         }

@@ -69,7 +69,7 @@ final class PackedReader {
 
     /**
      * Checks and skips an entry's trailer. Also accepts a trailer without the extra byte described
-     * at {@link #trailerBytes}, as Redis 8 and Valkey write it.
+     * at {@link #trailerBytes}, as Redis 8.8 and Valkey 9.1 write it.
      */
     private void skipTrailer(long entryBytes) {
         long size = input.next();

@@ -9,17 +9,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PayloadWriter {
     private final Consumer<byte[]> out;
+    private final RdbServer server;
     private int version = Codes.REDIS_7_0;
     private long checksum;
 
     /** In a file, the key's name, which follows the type of the next value. */
     private byte @Nullable [] keyName;
 
-    private long earliestDeadline = RdbValue.NO_DEADLINE;
+    /** The record type of the current value. */
+    private int type;
+
+    private long earliestDeadline;
 
     /** Creates a writer that passes the payload on in parts. */
     public PayloadWriter(Consumer<byte[]> out) {
+        this(out, RdbServer.UNKNOWN);
+    }
+
+    PayloadWriter(Consumer<byte[]> out, RdbServer server) {
         this.out = out;
+        this.server = server;
     }
 
     /**
@@ -44,7 +53,7 @@ public final class PayloadWriter {
     void begin(int code, int sinceVersion) {
         version = sinceVersion;
         fixed(code, 1);
-        earliestDeadline = code == Codes.HASH_DEADLINES ? earliestDeadline : RdbValue.NO_DEADLINE;
+        type = code;
         byte[] name = keyName;
         if (name != null) {
             keyName = null;
@@ -59,8 +68,12 @@ public final class PayloadWriter {
      */
     public void beginExpiringHash(long size, long earliest) {
         earliestDeadline = Math.min(earliest, RdbElements.FIELD_DEADLINE_MAX);
-        begin(Codes.HASH_DEADLINES, Codes.REDIS_7_4);
-        fixed(earliestDeadline, Long.BYTES);
+        if (server.formatVersion() >= Codes.VALKEY_9_0) {
+            begin(Codes.VALKEY_HASH_DEADLINES, Codes.VALKEY_9_0);
+        } else {
+            begin(Codes.HASH_DEADLINES, Codes.REDIS_7_4);
+            fixed(earliestDeadline, Long.BYTES);
+        }
         length(size);
     }
 
@@ -93,7 +106,7 @@ public final class PayloadWriter {
 
     /** Writes a field, whose deadline may be {@link RdbValue#NO_DEADLINE}. */
     public void field(byte[] name, byte[] value, long deadline) {
-        if (earliestDeadline != RdbValue.NO_DEADLINE) {
+        if (type == Codes.HASH_DEADLINES) {
             length(
                     deadline == RdbValue.NO_DEADLINE
                             ? 0
@@ -103,6 +116,9 @@ public final class PayloadWriter {
         }
         string(name);
         string(value);
+        if (type == Codes.VALKEY_HASH_DEADLINES) {
+            fixed(deadline == RdbValue.NO_DEADLINE ? -1 : deadline, Long.BYTES);
+        }
     }
 
     /** Writes the version and the checksum. */
@@ -135,6 +151,10 @@ public final class PayloadWriter {
             bytes[i] = (byte) (value >>> (8 * i));
         }
         return bytes;
+    }
+
+    ListpackWriter newListpack() {
+        return new ListpackWriter(server.hasShortTrailers());
     }
 
     void nameNextValue(byte[] name) {

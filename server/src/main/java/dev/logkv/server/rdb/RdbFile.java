@@ -4,6 +4,7 @@ import static dev.logkv.server.rdb.RdbException.require;
 
 import dev.logkv.server.resp.Text;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +42,16 @@ public final class RdbFile {
      * @param hasStrings false if it consists of numbers only
      */
     public record ModuleState(String type, boolean hasStrings) implements Part {}
+
+    /**
+     * The definitions of search indexes.
+     *
+     * @param obstacle the first index that cannot be read, if any. Later ones are missing too
+     */
+    public record Indexes(List<RdbIndex> all, @Nullable Obstacle obstacle) implements Part {}
+
+    /** The name of an index that cannot be read, and the reason. */
+    public record Obstacle(String index, String reason) {}
 
     private final MemorySegment content;
     private final LongConsumer guard;
@@ -146,11 +157,13 @@ public final class RdbFile {
     private Part part(int code, long deadline) {
         return switch (code) {
             case Codes.LIBRARY -> new Library(input.string());
-            case Codes.PROPERTY -> new Property(Text.of(input.string()), Text.of(input.string()));
-            case Codes.MODULE_STATE ->
-                    new ModuleState(
-                            ValueReader.moduleType(input.length()),
-                            ValueReader.skipModuleFields(input));
+            case Codes.PROPERTY -> {
+                String name = Text.of(input.string());
+                yield name.equals(RdbIndex.PROPERTY)
+                        ? new Indexes(List.of(RdbIndex.read(input.nested())), null)
+                        : new Property(name, Text.of(input.string()));
+            }
+            case Codes.MODULE_STATE -> moduleState(input.length());
             case Codes.METADATA_OR_IMPORT ->
                     throw RdbException.unsupported(
                             version >= Codes.VALKEY_9_0
@@ -161,5 +174,19 @@ public final class RdbFile {
                 yield new Key(database, input.string(), deadline, ValueReader.read(input, code));
             }
         };
+    }
+
+    private Part moduleState(long id) {
+        String type = ValueReader.moduleType(id);
+        RdbInput fields = input.fork();
+        long start = position();
+        boolean hasStrings = ValueReader.skipModuleFields(input);
+        if (!type.equals(SearchModule.TYPE)) {
+            return new ModuleState(type, hasStrings);
+        }
+        input.hold(16 * (position() - start));
+        return hasStrings
+                ? SearchModule.read(fields, (int) (id & ValueReader.MODULE_VERSION_MASK))
+                : new Indexes(List.of(), null);
     }
 }

@@ -4,26 +4,30 @@ import dev.logkv.server.resp.Text;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Writes an RDB file in the oldest version that has its types. Not thread-safe. */
+/** Writes an RDB file for a server. Not thread-safe. */
 public final class RdbFileWriter {
 
     private final PayloadWriter out;
 
-    /** Writes the header. */
-    public RdbFileWriter(
-            Consumer<byte[]> target,
-            boolean hasStreamsOrLibraries,
-            boolean hasFieldDeadlines,
-            long millis) {
-        out = new PayloadWriter(target);
-        int version =
-                hasFieldDeadlines
-                        ? Codes.REDIS_7_4
-                        : hasStreamsOrLibraries ? Codes.REDIS_7_0 : Codes.REDIS_5_0;
-        out.raw(Text.bytes(String.format(Locale.ROOT, "REDIS%04d", version)));
-        out.fixed(Codes.PROPERTY, 1);
-        out.string(Text.bytes("ctime"));
-        out.string(Text.bytes(Long.toString(millis / 1000)));
+    /**
+     * Writes the header.
+     *
+     * @param format a server whose version of the format the file declares
+     */
+    public RdbFileWriter(Consumer<byte[]> target, RdbServer server, RdbServer format, long millis) {
+        out = new PayloadWriter(target, server);
+        int version = format.formatVersion();
+        String magic = version >= Codes.VALKEY_9_0 ? "VALKEY" : "REDIS0";
+        out.raw(Text.bytes(String.format(Locale.ROOT, "%s%03d", magic, version)));
+        if (server.isKnown()) {
+            property(server.toProperty().name(), Text.bytes(server.version()));
+        }
+        property("ctime", Text.bytes(Long.toString(millis / 1000)));
+    }
+
+    /** Writes a search index as a property, which Redis and Valkey skip. */
+    public void index(RdbIndex index) {
+        property(RdbIndex.PROPERTY, index.encode());
     }
 
     public void library(byte[] code) {
@@ -49,5 +53,11 @@ public final class RdbFileWriter {
     public void finish() {
         out.fixed(Codes.END, 1);
         out.checksum();
+    }
+
+    private void property(String name, byte[] value) {
+        out.fixed(Codes.PROPERTY, 1);
+        out.string(Text.bytes(name));
+        out.string(value);
     }
 }

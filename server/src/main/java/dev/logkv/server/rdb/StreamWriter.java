@@ -100,7 +100,7 @@ public final class StreamWriter {
         EntryId base = entries.getFirst().id();
         firstId = firstId.equals(EntryId.ZERO) ? base : firstId;
         byte[][] fields = everyOther(entries.getFirst(), 0);
-        var pack = new ListpackWriter();
+        var pack = out.newListpack();
         pack.add(entries.size());
         pack.add(0); // deleted entries
         pack.add(fields.length);

@@ -4,7 +4,7 @@ package dev.logkv.server.rdb;
 final class ValueReader {
     private static final String MODULE_ALPHABET =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private static final long MODULE_VERSION_MASK = 0x3ff;
+    static final long MODULE_VERSION_MASK = 0x3ff;
 
     private ValueReader() {}
 

@@ -1,11 +1,11 @@
 package dev.logkv.server.search;
 
-import java.util.List;
 import dev.logkv.server.command.Call;
 import dev.logkv.server.command.Permission;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Index;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The commands for aliases. An alias is part of its index's definition, and is dropped with it. */

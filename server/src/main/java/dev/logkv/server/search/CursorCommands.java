@@ -63,7 +63,12 @@ record CursorCommands(Cursors cursors) {
                     page,
                     new Source(stillMatching(cursor, reader, List.of())),
                     isLast ? 0 : id);
-            change(call, reader.effort().deferredMillis(), id, cursor, isLast ? null : cursor.from(end));
+            change(
+                    call,
+                    reader.effort().deferredMillis(),
+                    id,
+                    cursor,
+                    isLast ? null : cursor.from(end));
         }
     }
 
@@ -124,7 +129,11 @@ record CursorCommands(Cursors cursors) {
     }
 
     private void change(
-            Call call, long spentMillis, long id, Cursors.@Nullable Cursor before, Cursors.@Nullable Cursor after) {
+            Call call,
+            long spentMillis,
+            long id,
+            Cursors.@Nullable Cursor before,
+            Cursors.@Nullable Cursor after) {
         long now = call.now() + spentMillis;
         call.caller()
                 .changeMemory(

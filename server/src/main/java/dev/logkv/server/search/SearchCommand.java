@@ -126,7 +126,7 @@ final class SearchCommand {
     /** Returns the first matches: by {@code SORTBY}, or else by distance, or else by score. */
     private long[] rank(Matches matches, Source source, long end) {
         if (sortBy == null && !matches.isByDistance()) {
-            return matches.firstByScore(query.formula(), end);
+            return matches.firstByScore(query.formula(), end, hasScores);
         }
         Column column = sortBy != null ? sortBy : column(matches.distanceNames().iterator().next());
         long[] walked =

@@ -3,10 +3,11 @@ package dev.logkv.server.search;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+
 /** What the searches of one server share. Thread-safe. */
 public final class Searches {
     private final Cursors cursors = new Cursors();
-    
+
     /** The id of the index that each unfinished {@code FT.DROPINDEX} request has begun to drop. */
     private final Map<byte[][], Long> drops = Collections.synchronizedMap(new WeakHashMap<>());
 

@@ -80,8 +80,8 @@ class ServerCostTest {
                         table.all().stream()
                                 .filter(Command::usesOnlyItsCall)
                                 // A request cannot name a cursor, whose id is random.
- .filter(command -> !command.name().startsWith("ft.cursor"))
- .filter(command -> !counted.contains(command))
+                                .filter(command -> !command.name().startsWith("ft.cursor"))
+                                .filter(command -> !counted.contains(command))
                                 .map(Command::usage))
                 .as(
                         "commands without a request that runs in a pipeline. Add a request for each to its"

@@ -95,7 +95,8 @@ class BusySearchTest {
 
     @Test
     void cursor_whoseLargeReadsArePipelined_returnsEachRowOnce() {
-        String first = server.run("FT.AGGREGATE i * LOAD 1 w SORTBY 1 @n MAX 9999 WITHCURSOR COUNT 1");
+        String first =
+                server.run("FT.AGGREGATE i * LOAD 1 w SORTBY 1 @n MAX 9999 WITHCURSOR COUNT 1");
         String id = first.replaceFirst(".*:(\\d+)]$", "$1");
 
         server.client().send("FT.CURSOR", "READ", "i", id, "COUNT", 1500);

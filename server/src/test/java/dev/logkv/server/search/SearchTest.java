@@ -77,6 +77,9 @@ class SearchTest {
                     2; @t:{*"-"*};               k3
                     2; %cot%;                    k2 k1
                     2; %%ecoles%%;               k3
+                    2; %%%eclesx%%%;             ``
+                    2; %%%xecoles%%%;            k3
+                    2; %%%écxyz%%%;              k3
                     2; %ecoles%;                 ``
                     2; @title:"A" @t:{b};        ``
                     2; @title:cat | @body:cat => { $weight: 9 }; k1 k2
@@ -113,7 +116,7 @@ class SearchTest {
                     FT.CREATE x PREFIX 9 a SCHEMA a TAG;          PREFIX must be
                     FT.ALTER i SCHEMA ADD SORTABLE z TAG;         needs a field
                     FT.SEARCH i (cat;                             Syntax error at offset 4
-                    FT.SEARCH i %%%cat%%%;                        more than two edits
+                    FT.SEARCH i %%%%cat%%%%;                      Syntax error
                     FT.SEARCH i %cat;                             expected %
                     FT.SEARCH i cat=>{$slop:1};                   'slop' is not supported
                     FT.SEARCH i cat=>{$weight:-1};                not negative
@@ -405,7 +408,7 @@ class SearchTest {
     void write_withAValueThatDoesNotFit_isStoredButNotIndexed() {
         server.expect("HSET k1 n many", ":0");
 
-        server.expect("FT.SEARCH i * NOCONTENT", "[:2, k3, k2]");
+        server.expect("FT.SEARCH i * NOCONTENT", "[:2, k2, k3]");
         assertThat(server.run("FT.INFO i"))
                 .contains(
                         "num_docs, :2",

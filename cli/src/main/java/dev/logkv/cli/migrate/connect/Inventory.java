@@ -55,6 +55,10 @@ public final class Inventory {
         return !values("server", "logkv_version").isEmpty();
     }
 
+    public boolean isValkey() {
+        return !values("server", "valkey_version").isEmpty();
+    }
+
     /** Returns whether the deployment is a standalone server that replicates another server. */
     public boolean isReplica() {
         return !deployment.topology().isCluster()

@@ -47,6 +47,7 @@ public final class FileCopy {
         migration.progress.say(
                 "a file does not show the application's commands, so any that the target lacks are not named");
         migration.beginWriting(isOccupied, List.of());
+        snapshot.copyIndexesTo(target, migration.replaces);
         snapshot.copyTo(target, new Libraries(target, migration.replaces));
         var to = new Inventory(target.deployment);
         long extra =

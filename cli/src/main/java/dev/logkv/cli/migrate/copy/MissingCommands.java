@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * the names that clients and scripts sent, including reads, while {@code RefusedCommands} sees only
  * the replicated forms of writes.
  *
- * <p>A missing command is a problem unless the user accepts it. A failed check is only a warning.
+ * <p>A missing command is a problem unless the user accepts it, or it serves monitoring. A failed
+ * check is only a warning.
  */
 public final class MissingCommands {
 
@@ -40,13 +41,18 @@ public final class MissingCommands {
                     "p?sync|replconf|replicaof|slaveof|failover|xidmprecord"
                             // the nodes of a cluster and their modules
                             + "|restore-asking|trimslots|(_ft|search|timeseries)\\..*"
-                            // monitoring and administration
-                            + "|(backup|cluster|commandlog|debug|hotkeys|kv\\.compact|latency|module|slowlog)(\\|.*)?|.*\\|help"
-                            + "|object\\|(freq|idletime)|pfdebug|pfselftest"
+                            // administration
+                            + "|(cluster|kv\\.compact)(\\|.*)?|.*\\|help"
                             // client libraries, which ignore a refusal
                             + "|client\\|setinfo"
                             // this command, also in earlier runs
-                            + "|dump|h?pexpiretime|function\\|list|ft\\._list|kv\\.(buckets|get|scan)");
+                            + "|dump|h?pexpiretime|function\\|list|ft\\.(_list|aliaslist|config|syndump)(\\|get)?|kv\\.(buckets|get|scan)");
+
+    /** Matches the commands of monitoring, which are named, but are no problem. */
+    private static final Pattern MONITORING =
+            Pattern.compile(
+                    "(backup|commandlog|debug|hotkeys|latency|module|slowlog)(\\|.*)?"
+                            + "|object\\|(freq|idletime)|pfdebug|pfselftest");
 
     /** Matches the commands that LogKV lists, but refuses with {@code --no-scripts}. */
     private static final Pattern NEEDS_SCRIPTS =
@@ -169,7 +175,8 @@ public final class MissingCommands {
             String words = name.toUpperCase(Locale.ROOT).replace('|', ' ');
             report.add(
                     new Missing(
-                            Subject.show(words.getBytes(StandardCharsets.UTF_8)), count, reason));
+                            Subject.show(words.getBytes(StandardCharsets.UTF_8)), count, reason),
+                    !MONITORING.matcher(name).matches());
         }
     }
 

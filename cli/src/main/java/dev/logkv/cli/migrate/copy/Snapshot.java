@@ -12,12 +12,15 @@ import dev.logkv.cli.migrate.report.Report.Kind;
 import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.verify.KeyVerifier;
 import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.IndexWriter;
 import dev.logkv.cli.migrate.write.KeyWriter;
 import dev.logkv.cli.migrate.write.Libraries;
 import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbElements;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
+import dev.logkv.server.rdb.RdbIndex;
+import dev.logkv.server.resp.Text;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -42,6 +45,8 @@ public final class Snapshot {
     private final Set<Integer> filledDatabases = new TreeSet<>();
     private final List<byte[]> libraries = new ArrayList<>();
     private final Set<RdbFile.ModuleState> modules = new LinkedHashSet<>();
+    private final List<RdbIndex> indexes = new ArrayList<>();
+    private RdbFile.@Nullable Obstacle indexObstacle;
     private long keyCount;
     private long libraryBytes;
     private long position;
@@ -87,11 +92,23 @@ public final class Snapshot {
         return filledDatabases;
     }
 
-    /**
-     * Stops reporting the search module's state, because its indexes are copied from the server.
-     */
-    public void ignoreSearchModule() {
-        modules.removeIf(module -> module.type().startsWith("ft_index"));
+    /** Returns the search indexes that can be read, which {@link #copyTo} leaves out. */
+    public List<RdbIndex> indexes() {
+        return indexes;
+    }
+
+    /** Creates the search indexes in a target. */
+    void copyIndexesTo(Destination target, boolean replaces) {
+        new IndexWriter(target, replaces).copy(indexes);
+        if (indexObstacle != null) {
+            target.report.add(
+                    Kind.NOT_COPIED,
+                    Subject.SOURCE,
+                    "the search index %s, and any after it: %s"
+                            .formatted(
+                                    Subject.quote(Text.bytes(indexObstacle.index())),
+                                    indexObstacle.reason()));
+        }
     }
 
     /** Copies everything to a target without keys, and verifies it. */
@@ -139,6 +156,11 @@ public final class Snapshot {
                 libraryBytes += code.length + 32L;
                 ElementLimit.check(libraryBytes);
                 libraries.add(code);
+            }
+            case RdbFile.Indexes(List<RdbIndex> all, RdbFile.Obstacle obstacle) -> {
+                ElementLimit.check(1024L * indexes.size());
+                indexes.addAll(all);
+                indexObstacle = obstacle == null ? indexObstacle : obstacle;
             }
             case RdbFile.ModuleState module -> {
                 ElementLimit.check(128L * modules.size());

@@ -190,8 +190,7 @@ public final class Follower {
             migration.beginWriting(isOccupied, List.of());
             isOccupied = true;
             TargetWatch watch = progress.retry(() -> new TargetWatch(target));
-            indexes.copy();
-            snapshot.ignoreSearchModule();
+            indexes.copy(snapshot.indexes());
             snapshot.copyTo(target, libraries);
             return watch;
         }

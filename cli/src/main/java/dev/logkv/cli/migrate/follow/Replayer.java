@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class Replayer {
     private static final Set<String> EXPIRY_COMMANDS = Set.of("DEL", "UNLINK", "HDEL");
 
-    private static final Pattern INDEX_COMMAND = Pattern.compile("_?FT\\._?(CREATE|ALTER|DROP)");
+    private static final Pattern INDEX_COMMAND =
+            Pattern.compile("_?FT\\._?(CREATE|ALTER|DROP|ALIAS)");
 
     /** A queued request, with the command name to report if the target refuses it. */
     private record Queued(String name, Request request) {}

@@ -156,12 +156,14 @@ public final class Report {
     }
 
     /** Adds a command that the source has served, and that the target lacks. */
-    public void add(Missing command) {
+    public void add(Missing command, boolean isProblem) {
         missing.put(command.command(), command);
-        addRefused(
-                command.command(),
-                " (%s so far)".formatted(count(command.count(), "call", "calls")),
-                command.reason());
+        if (isProblem) {
+            addRefused(
+                    command.command(),
+                    " (%s so far)".formatted(count(command.count(), "call", "calls")),
+                    command.reason());
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.logkv.cli.console.Streams;
 import dev.logkv.cli.migrate.connect.Databases;
 import dev.logkv.cli.migrate.connect.ElementLimit;
 import dev.logkv.cli.migrate.connect.Login;
+import dev.logkv.cli.migrate.connect.Request;
 import dev.logkv.cli.migrate.connect.RespInput;
 import dev.logkv.cli.migrate.connect.Writes;
 import dev.logkv.cli.migrate.copy.Migration;
@@ -16,10 +17,12 @@ import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report;
 import dev.logkv.cli.migrate.report.Subject;
 import dev.logkv.cli.migrate.write.Destination;
+import dev.logkv.cli.migrate.write.IndexWriter;
 import dev.logkv.cli.migrate.write.Libraries;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.ServerOptions;
 import dev.logkv.server.client.Endpoint;
+import dev.logkv.server.rdb.RdbIndex;
 import dev.logkv.server.resp.Text;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,7 +37,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Loads Redis's functions and replays the commands of its append-only file, on a temporary server.
+ * Loads Redis's functions and indexes, and replays the commands of its append-only file, on a
+ * temporary server.
  *
  * <p>Keys must not expire during the replay, because a later command may extend an expiry time that
  * has passed by now. The server's clock is therefore frozen at the snapshot's time. It advances
@@ -79,6 +83,7 @@ final class SavedCommands {
             ServerOptions.Builder template,
             Origin origin,
             List<byte[]> libraries,
+            List<RdbIndex> indexes,
             List<Part> parts,
             Streams streams) {
         String password = UUID.randomUUID().toString();
@@ -91,7 +96,7 @@ final class SavedCommands {
                         new Migration(
                                 login(server, password), all, TIMEOUT, false, streams, false)) {
             var saved = new SavedCommands(migration, clock, origin.isRedis8());
-            migration.run(() -> saved.load(libraries, parts));
+            migration.run(() -> saved.load(libraries, indexes, parts));
             return saved.commands;
         } finally {
             OneLineLoggers.setThreadMuted(false);
@@ -103,10 +108,16 @@ final class SavedCommands {
         return new Login(new Endpoint(host, server.address().getPort()), password);
     }
 
-    private void load(List<byte[]> libraries, List<Part> parts) throws IOException {
+    private void load(List<byte[]> libraries, List<RdbIndex> indexes, List<Part> parts)
+            throws IOException {
         new Libraries(target, false).copy(libraries);
         if (target.report.hasProblems()) {
             throw CommandFailure.badInput("cannot load all functions");
+        }
+        new IndexWriter(target, false).copy(indexes);
+        if (target.report.hasProblems()) {
+            throw CommandFailure.badInput(
+                    "cannot create a search index, which is named above" + SavedData.INDEX_ADVICE);
         }
         for (Part part : parts) {
             if (!replay(part)) {
@@ -181,6 +192,8 @@ final class SavedCommands {
         byte[] start = Text.bytes(command.name() + " " + Text.excerpt(argument));
         if (command.name().startsWith(LoggedJson.PREFIX)) {
             applyJson(start, command);
+        } else if (LoggedSearch.isSearch(command)) {
+            writes.add(start, Request.near(argument, LoggedSearch.translate(command).toArray()));
         } else {
             writes.add(start, command.request(argument));
         }
@@ -202,8 +215,15 @@ final class SavedCommands {
     }
 
     private static CommandFailure failure(byte[] start, Refusal refusal) {
+        String advice =
+                Text.of(start).matches("(?s)_?FT\\..*")
+                        ? SavedData.INDEX_ADVICE
+                        : ". Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished";
         return CommandFailure.badInput(
-                "cannot replay the command %s: %s. Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished"
-                        .formatted(Subject.quote(start), refusal.reason()));
+                "cannot replay the command "
+                        + Subject.quote(start)
+                        + ": "
+                        + refusal.reason()
+                        + advice);
     }
 }

@@ -14,6 +14,8 @@ import dev.logkv.server.load.KeyLoader;
 import dev.logkv.server.rdb.RdbDocument;
 import dev.logkv.server.rdb.RdbException;
 import dev.logkv.server.rdb.RdbFile;
+import dev.logkv.server.rdb.RdbIndex;
+import dev.logkv.server.rdb.RdbServer;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.Text;
 import java.io.IOException;
@@ -25,16 +27,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
  * Loads a snapshot of Redis, or the parts of its append-only file, into a new store. The first file
  * may begin with a snapshot, whose keys are read once and written straight to the store. Only
- * functions and the commands that follow need a server, which {@link SavedCommands} runs.
+ * functions, indexes and the commands that follow need a server, which {@link SavedCommands} runs.
  */
 public final class SavedData {
     /** The end of the error for a document or JSON command that the server cannot take. */
     static final String JSON_ADVICE = "; omit --no-json-type to load JSON documents";
+
+    /** The end of the error for an index that cannot be created. */
+    static final String INDEX_ADVICE =
+            ". Start Redis on these files, drop the index with FT.DROPINDEX or create it without that feature, run SAVE and BGREWRITEAOF, and stop Redis when that has finished";
 
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
@@ -42,13 +49,17 @@ public final class SavedData {
     private final Streams streams;
     private final boolean hasJson;
     private final List<byte[]> libraries = new ArrayList<>();
+    private final List<RdbIndex> indexes = new ArrayList<>();
     private long libraryBytes;
     private long keyCount;
 
     /** A time just before the snapshot was taken, in epoch milliseconds. */
     private long savedMillis = 1;
 
-    private boolean isFromRedis8;
+    private RdbServer server = RdbServer.UNKNOWN;
+
+    /** What has been loaded, in words, and the server that wrote it. */
+    public record Loaded(String summary, RdbServer server) {}
 
     private SavedData(Streams streams, boolean hasJson) {
         this.hasJson = hasJson;
@@ -56,12 +67,12 @@ public final class SavedData {
     }
 
     /**
-     * Loads all files, or throws. Returns a summary.
+     * Loads all files, or throws.
      *
      * @param template the options for the store and for the temporary server that replays commands
      * @param hasJson whether JSON documents may be loaded
      */
-    public static String load(
+    public static Loaded load(
             List<Path> files,
             Path directory,
             ServerOptions.Builder template,
@@ -77,7 +88,7 @@ public final class SavedData {
         try (LogKV store = LogKV.open(directory, options)) {
             long snapshotBytes = data.loadSnapshot(files.getFirst(), store);
             var parts = new ArrayList<SavedCommands.Part>();
-            boolean needsServer = !data.libraries.isEmpty();
+            boolean needsServer = !data.libraries.isEmpty() || !data.indexes.isEmpty();
             for (Path file : files) {
                 long offset = parts.isEmpty() ? snapshotBytes : 0;
                 parts.add(new SavedCommands.Part(file, offset));
@@ -88,16 +99,20 @@ public final class SavedData {
                             ? SavedCommands.run(
                                     store,
                                     template,
-                                    new SavedCommands.Origin(data.savedMillis, data.isFromRedis8),
+                                    new SavedCommands.Origin(
+                                            data.savedMillis, data.server.isRedis8()),
                                     data.libraries,
+                                    data.indexes,
                                     parts,
                                     streams)
                             : 0;
             store.sync();
-            return "%s of a snapshot and %s"
-                    .formatted(
-                            Report.count(data.keyCount, "key", "keys"),
-                            Report.count(commands, "command", "commands"));
+            return new Loaded(
+                    "%s of a snapshot and %s"
+                            .formatted(
+                                    Report.count(data.keyCount, "key", "keys"),
+                                    Report.count(commands, "command", "commands")),
+                    data.server);
         }
     }
 
@@ -152,11 +167,22 @@ public final class SavedData {
                 ElementLimit.check(libraryBytes);
                 libraries.add(code);
             }
+            case RdbFile.Indexes(List<RdbIndex> all, RdbFile.Obstacle obstacle) -> {
+                if (obstacle != null) {
+                    throw CommandFailure.badInput(
+                            "cannot load the search index "
+                                    + Subject.quote(Text.bytes(obstacle.index()))
+                                    + ": "
+                                    + obstacle.reason()
+                                    + INDEX_ADVICE);
+                }
+                indexes.addAll(all);
+            }
             case RdbFile.ModuleState module when module.hasStrings() ->
                     throw CommandFailure.badInput(
                             "cannot load what the module "
                                     + module.type()
-                                    + " stores outside keys");
+                                    + " stores outside keys; copy from the running server with 'logkv migrate' instead");
             case RdbFile.ModuleState module ->
                     progress.warn(
                             "the counters of the module " + module.type() + " are not loaded");
@@ -164,7 +190,9 @@ public final class SavedData {
                 if (name.equals("ctime") && value.matches("\\d{1,12}")) {
                     savedMillis = (Long.parseLong(value) - 1) * 1000;
                 }
-                isFromRedis8 |= name.equals("redis-ver") && value.matches("([89]|\\d\\d)\\..*");
+                server =
+                        Objects.requireNonNullElse(
+                                RdbServer.of(new RdbFile.Property(name, value)), server);
             }
         }
     }

@@ -6,64 +6,55 @@ import dev.logkv.cli.migrate.connect.Reply;
 import dev.logkv.cli.migrate.report.Refusal;
 import dev.logkv.cli.migrate.report.Report.Kind;
 import dev.logkv.cli.migrate.report.Subject;
+import dev.logkv.server.rdb.RdbIndex;
 import dev.logkv.server.resp.Text;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recreates the source's search indexes in the target, from their descriptions in {@code FT.INFO}.
+ * Copies a server's search indexes and their aliases, and reports what would change their results.
  */
 public final class SearchIndexes {
     private static final int DATABASES = 16;
 
-    /** The options of {@code FT.CREATE} by their names in {@code index_definition}. */
-    private static final Map<String, String> OPTIONS =
-            new TreeMap<>(
-                    Map.of(
-                            "key_type",
-                            "ON",
-                            "filter",
-                            "FILTER",
-                            "default_language",
-                            "LANGUAGE",
-                            "default_score",
-                            "SCORE",
-                            "language_field",
-                            "LANGUAGE_FIELD",
-                            "score_field",
-                            "SCORE_FIELD",
-                            "payload_field",
-                            "PAYLOAD_FIELD"));
+    private static final List<String> ALIAS_COMMANDS =
+            List.of("ft.aliasadd", "ft.aliasupdate", "ft.aliasdel");
 
-    /** The fields that some versions report although the definition has not named them. */
-    private static final Set<String> DEFAULT_FIELDS = Set.of("__language", "__score", "__payload");
+    /**
+     * A setting that changes results.
+     *
+     * @param option its name for {@code FT.CONFIG}
+     * @param assumed its value in a target that lacks the setting
+     */
+    private record Setting(String name, String option, String assumed) {}
 
-    private static final Set<String> VECTOR_ATTRIBUTES =
-            Set.of(
-                    "data_type",
-                    "dim",
-                    "distance_metric",
-                    "M",
-                    "ef_construction",
-                    "ef_runtime",
-                    "epsilon");
+    private static final Setting DIALECT =
+            new Setting("search-default-dialect", "DEFAULT_DIALECT", "1");
+    private static final List<Setting> SETTINGS =
+            List.of(
+                    DIALECT,
+                    new Setting("search-default-scorer", "DEFAULT_SCORER", "BM25STD"),
+                    new Setting("search-min-stem-len", "MINSTEMLEN", "4"));
+
+    private record Name(int database, String name) {}
 
     private final Deployment source;
     private final Destination target;
-    private final boolean replaces;
+    private final IndexWriter writer;
 
-    /** The database and the name of each index that the target has got, or already had. */
-    private final Set<List<Object>> copied = new HashSet<>();
+    /** The aliases that each index has got, once the target has that index. */
+    private final Map<Name, List<String>> copied = new HashMap<>();
 
-    private final Set<String> reported = new HashSet<>();
+    /** The indexes in the source's snapshot, or null. They show aliases that it cannot list. */
+    private @Nullable List<RdbIndex> saved;
+
+    /** How often the source had changed aliases before that snapshot. */
+    private final long earlierAliasCalls;
 
     /**
      * Creates a copier of indexes.
@@ -73,15 +64,25 @@ public final class SearchIndexes {
     public SearchIndexes(Deployment source, Destination target, boolean replaces) {
         this.source = source;
         this.target = target;
-        this.replaces = replaces;
+        writer = new IndexWriter(target, replaces);
+        earlierAliasCalls = target.progress.retry(this::aliasCalls);
+    }
+
+    /** Like {@link #copy()}, with the indexes of a snapshot that the source has just taken. */
+    public void copy(List<RdbIndex> ofSnapshot) {
+        saved = ofSnapshot;
+        copy();
     }
 
     /** Copies the indexes, and deletes those of an earlier call that the source no longer has. */
     public void copy() {
+        var from = new Inventory(source);
         // Redis indexes only database 0, but lists those indexes in every database.
+        boolean isValkey = target.progress.retry(from::isValkey);
         boolean hasOthers =
-                target.progress.retry(() ->
-                        new Inventory(source).isLogKV() && source.topology().masters().size() == 1);
+                isValkey
+                        || target.progress.retry(
+                                () -> from.isLogKV() && source.topology().masters().size() == 1);
         for (int database = 0; database < (hasOthers ? DATABASES : 1); database++) {
             if (target.databases.includes(database)) {
                 copy(database);
@@ -89,45 +90,25 @@ public final class SearchIndexes {
         }
         source.select(0);
         target.deployment.select(0);
-    }
-
-    /** Returns the arguments of {@code FT.CREATE} after the name, with one character per byte. */
-    public static List<String> definition(Reply info) {
-        var words = new ArrayList<String>();
-        Map<String, Reply> definition = info.field("index_definition").fields();
-        OPTIONS.forEach((name, option) -> {
-            Reply value = definition.get(name);
-            if (value != null && !DEFAULT_FIELDS.contains(word(value))) {
-                words.addAll(List.of(option, word(value)));
-            }
-        });
-        addList(words, "PREFIX", definition.get("prefixes"));
-        addList(words, "STOPWORDS", info.fields().get("stopwords_list"));
-        words.add("SCHEMA");
-        info.field("attributes")
-                .list()
-                .forEach(attribute ->
-                        addField(
-                                words,
-                                attribute.list().stream().map(SearchIndexes::word).iterator()));
-        return words;
+        if (!copied.isEmpty()) {
+            target.progress.repeat(this::compareSettings);
+        }
     }
 
     private void copy(int database) {
         source.select(database);
         Set<String> names = target.progress.retry(this::sourceNames);
-        for (List<Object> index : List.copyOf(copied)) {
-            String name = (String) index.getLast();
-            if (index.getFirst().equals(database)
-                    && !names.contains(name)
+        for (Name index : List.copyOf(copied.keySet())) {
+            if (index.database() == database
+                    && !names.contains(index.name())
                     && target.select(database)) {
-                attempt(name, () -> call(target.deployment, "FT.DROPINDEX", name, List.of()));
+                writer.attempt(index.name(), () -> writer.drop(index.name()));
                 copied.remove(index);
             }
         }
         for (String name : names) {
             if (target.select(database)) {
-                attempt(name, () -> create(database, name));
+                writer.attempt(name, () -> copy(new Name(database, name)));
             }
         }
     }
@@ -135,96 +116,117 @@ public final class SearchIndexes {
     private Set<String> sourceNames() {
         var names = new TreeSet<String>();
         try {
-            source.callMasters("FT._LIST")
-                    .forEach(list -> list.list().forEach(name -> names.add(word(name))));
+            source.callMasters("FT._LIST").forEach(list -> names.addAll(words(list)));
         } catch (Refusal e) {
-            if (e.reason().contains("NOPERM") && reported.add("")) {
-                target.progress.warn(
+            if (e.reason().contains("NOPERM")) {
+                writer.warn(
                         "the source denies FT._LIST; any search indexes that it has are not copied");
             }
         }
         return names;
     }
 
-    private void create(int database, String name) {
-        Reply info = call(source, "FT.INFO", name, List.of());
+    private void copy(Name index) {
+        String name = index.name();
+        Reply info = IndexWriter.call(source, "FT.INFO", name);
         if (info.refusal() != null && !sourceNames().contains(name)) {
             return; // it was dropped since it was listed
         }
-        List<String> words = definition(info);
-        Reply existing = call(target.deployment, "FT.INFO", name, List.of());
-        if (existing.refusal() != null || !definition(existing).equals(words)) {
-            if (existing.refusal() == null
-                    && !replaces
-                    && !copied.contains(List.<Object>of(database, name))) {
-                throw new Refusal(
-                        "the target has a different index with this name; --replace overwrites it");
-            } else if (existing.refusal() == null) {
-                call(target.deployment, "FT.DROPINDEX", name, List.of()).check();
-            }
-            call(target.deployment, "FT.CREATE", name, words).check();
+        var description = IndexDescription.of(info);
+        Reply existing = IndexWriter.call(target.deployment, "FT.INFO", name);
+        if (existing.refusal() != null || !IndexDescription.of(existing).equals(description)) {
+            writer.create(name, description.words(), copied.containsKey(index));
         }
-        copied.add(List.of(database, name));
-    }
-
-    private void attempt(String name, Runnable change) {
-        try {
-            target.progress.repeat(change);
-        } catch (Refusal e) {
-            if (reported.add(name + "\0")) {
-                target.report.add(
-                        Kind.NOT_COPIED,
-                        Subject.SOURCE,
-                        "the search index " + Subject.quote(Text.bytes(name)) + ": " + e.reason());
+        Reply synonyms = IndexWriter.call(source, "FT.SYNDUMP", name);
+        List<String> aliases = aliases(name, synonyms.refusal() == null);
+        List<String> earlier = copied.put(index, aliases);
+        for (String alias : earlier == null ? List.<String>of() : earlier) {
+            // Another index may have got the alias, or it may have gone with a replaced index.
+            if (copied.entrySet().stream()
+                    .noneMatch(other ->
+                            other.getKey().database() == index.database()
+                                    && other.getValue().contains(alias))) {
+                IndexWriter.call(target.deployment, "FT.ALIASDEL", alias);
             }
         }
-    }
-
-    private static Reply call(Deployment side, String command, String name, List<String> words) {
-        return side.call(
-                side.topology().masters().iterator().next(),
-                Stream.concat(Stream.of(command, name), words.stream()).map(Text::bytes).toArray());
-    }
-
-    private static void addList(List<String> words, String option, @Nullable Reply list) {
-        if (list != null) {
-            words.addAll(List.of(option, Integer.toString(list.list().size())));
-            list.list().forEach(element -> words.add(word(element)));
+        writer.setAliases(name, aliases);
+        if (synonyms.value() instanceof List<?> list
+                && !list.isEmpty()
+                && !target.report.isAccepted("FT.SYNUPDATE")) {
+            writer.report(
+                    Kind.DEGRADED,
+                    "the search index %s has synonyms, which are not copied; to do without, repeat with --accept-refused FT.SYNUPDATE"
+                            .formatted(Subject.quote(Text.bytes(name))));
         }
     }
 
-    /** Adds a field. What is not known here is passed on, so that the target refuses it. */
-    private static void addField(List<String> words, Iterator<String> description) {
-        var vector = new ArrayList<String>();
-        int vectorPosition = -1;
-        while (description.hasNext()) {
-            String key = description.next();
-            switch (description.hasNext() ? key : "") {
-                case "identifier", "type" -> words.add(description.next());
-                case "attribute" -> words.addAll(List.of("AS", description.next()));
-                case "algorithm" -> {
-                    words.add(description.next());
-                    vectorPosition = words.size();
-                }
-                case "SEPARATOR" -> {
-                    String separator = description.next();
-                    words.addAll(separator.isEmpty() ? List.of() : List.of(key, separator));
-                }
-                case String name when VECTOR_ATTRIBUTES.contains(name) ->
-                        vector.addAll(
-                                List.of(
-                                        name.equals("data_type") ? "TYPE" : name,
-                                        description.next()));
-                default -> words.add(key);
+    /** Returns an index's aliases, as far as they can be known. */
+    private List<String> aliases(String name, boolean isOfRedis) {
+        Reply listed = IndexWriter.call(source, "FT.ALIASLIST", name);
+        if (listed.refusal() == null) {
+            return words(listed);
+        }
+        String advice =
+                "the source cannot list the aliases of its search indexes; add any in the target with FT.ALIASUPDATE";
+        if (aliasCalls() > (saved == null ? 0 : earlierAliasCalls)
+                && !target.report.isAccepted("FT.ALIASADD")) {
+            writer.report(
+                    Kind.NOT_COPIED,
+                    advice + ", and accept this with --accept-refused FT.ALIASADD");
+        } else if (saved == null && isOfRedis) {
+            writer.warn(advice + ", or copy with --follow");
+        }
+        return Objects.requireNonNullElse(saved, List.<RdbIndex>of()).stream()
+                .filter(index -> index.name().equals(name))
+                .flatMap(index -> index.aliases().stream())
+                .toList();
+    }
+
+    private long aliasCalls() {
+        return source.topology().masters().stream()
+                .mapToLong(master -> new Inventory(source).callCount(master, ALIAS_COMMANDS))
+                .sum();
+    }
+
+    private void compareSettings() {
+        for (Setting setting : SETTINGS) {
+            String theirs = valueOf(setting, source);
+            String ours =
+                    Objects.requireNonNullElse(
+                            valueOf(setting, target.deployment), setting.assumed());
+            if (theirs != null
+                    && !theirs.equalsIgnoreCase(ours)
+                    && !target.report.isAccepted("FT.CONFIG")) {
+                writer.report(
+                        Kind.DEGRADED,
+                        "its searches have %s %s, and the target's %s; set that in the target's configuration, or repeat with --accept-refused FT.CONFIG"
+                                .formatted(
+                                        setting.name(),
+                                        Subject.show(Text.bytes(theirs)),
+                                        Subject.show(Text.bytes(ours))));
+            } else if (setting.equals(DIALECT)
+                    && theirs == null
+                    && !ours.equals("2")
+                    && new Inventory(source).isValkey()) {
+                writer.warn(
+                        "Valkey reads every query in dialect 2; unless your queries name it, set search-default-dialect 2 in the target");
             }
         }
-        if (vectorPosition >= 0) {
-            vector.addFirst(Integer.toString(vector.size()));
-            words.addAll(vectorPosition, vector);
-        }
     }
 
-    private static String word(Reply reply) {
-        return reply.value() instanceof Long ? reply.text() : Text.of(reply.bytes());
+    private static @Nullable String valueOf(Setting setting, Deployment side) {
+        Reply modern = IndexWriter.call(side, "CONFIG", "GET", setting.name());
+        Reply pair = modern;
+        if (!(modern.value() instanceof List<?> list && list.size() == 2)) {
+            Reply pairs = IndexWriter.call(side, "FT.CONFIG", "GET", setting.option());
+            pair = pairs.value() instanceof List<?> all && !all.isEmpty() ? pairs.at(0) : pairs;
+        }
+        return pair.value() instanceof List<?> words && words.size() == 2 && words.get(1) != null
+                ? IndexDescription.word(pair.at(1))
+                : null;
+    }
+
+    private static List<String> words(Reply list) {
+        return list.list().stream().map(IndexDescription::word).toList();
     }
 }

@@ -48,20 +48,23 @@ class MissingCommandsTest {
     }
 
     @Test
-    void commands_ofReplicasAndMonitoring_orOnlyRejected_areNotNamed() {
+    void commands_ofReplicas_orOnlyRejected_areNotNamed() {
         source.showCalls(5, "psync", "replconf", "slaveof", "script|kill", "cluster|setslot");
-        source.showCalls(
-                5,
-                "debug",
-                "object|freq",
-                "commandlog|get",
-                "hotkeys|get",
-                "FT._LIST",
-                "_FT.SEARCH");
+        source.showCalls(5, "FT.SYNDUMP", "FT._LIST", "_FT.SEARCH");
         source.showCalls(0, "increx");
 
         assertThat(migrateTo(servers.logkv(), "--json").out())
                 .contains("\"commandsChecked\":true,\"missingCommands\":[]");
+    }
+
+    @Test
+    void commands_ofMonitoring_areNamedWithoutFailingTheRun() {
+        source.showCalls(5, "commandlog|get", "hotkeys|get");
+
+        Cli.Result result = migrateTo(servers.logkv());
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out()).contains("the target lacks COMMANDLOG GET, HOTKEYS GET;");
     }
 
     @Test

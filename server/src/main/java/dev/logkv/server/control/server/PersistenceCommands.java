@@ -13,20 +13,24 @@ import dev.logkv.server.control.Deployment;
 import dev.logkv.server.control.Report;
 import dev.logkv.server.control.client.ClientCommands;
 import dev.logkv.server.lane.Execution;
+import dev.logkv.server.load.SnapshotFile;
 import dev.logkv.server.measure.Statistics;
 import dev.logkv.server.measure.WallClock;
 import dev.logkv.server.node.Failures;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.ReplyBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements Redis's commands for RDB snapshots and the append-only file (AOF). The store replaces
  * both files. A save therefore fsyncs the store's log, and an AOF rewrite flushes the memtables,
- * after which a restart has no log to replay.
+ * after which a restart has no log to replay. A server with a {@link SnapshotFile} also writes
+ * that, at a save and at its {@link SavePoints}.
  */
 public final class PersistenceCommands {
     private final Deployment deployment;
@@ -35,9 +39,13 @@ public final class PersistenceCommands {
     private final ReplicaWaits waits;
     private final StoreTask sync;
     private final StoreTask save;
+    private final StoreTask saveAtPoint;
     private final StoreTask flush;
+    private final SavePoints points = new SavePoints();
     private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
     private CompletableFuture<?> rewriting = saving;
+    private boolean isSavingAtPoint;
+    private boolean hasSaveFailed;
     private long savedSeconds;
     private long savedWrites;
     private long saves;
@@ -53,10 +61,15 @@ public final class PersistenceCommands {
         this.clock = clock;
         this.statistics = statistics;
         sync = new StoreTask(deployment.stores(), loop, failures, LogKV::sync);
+        SnapshotFile file = Objects.requireNonNullElse(deployment.snapshotFile(), _ -> {});
         Consumer<LogKV> fsync = LogKV::sync;
-        save =
+        save = new StoreTask(deployment.stores(), loop, failures, fsync.andThen(file));
+        saveAtPoint =
                 new StoreTask(
-                        deployment.stores(), loop, failures, fsync.andThen(deployment.afterSave()));
+                        deployment.stores(), loop, failures, fsync.andThen(file::saveAtPoint));
+        if (allowsSavePoints()) {
+            var _ = loop.scheduleWithFixedDelay(() -> saveIfDue(file), 1, 1, TimeUnit.SECONDS);
+        }
         flush = new StoreTask(deployment.stores(), loop, failures, LogKV::flush);
         savedSeconds = clock.lastMillis() / 1000;
     }
@@ -81,12 +94,26 @@ public final class PersistenceCommands {
                 .runs(self, PersistenceCommands::awaitSync);
     }
 
+    /** Returns the setting {@code save}. */
+    Setting saveSetting() {
+        return allowsSavePoints()
+                ? points.setting()
+                : Setting.fixed(
+                        "save",
+                        () -> "",
+                        "the store is always on disk; use logkv backup, or schedule BGSAVE");
+    }
+
+    public SavePoints savePoints() {
+        return points;
+    }
+
     /** Writes the {@code INFO} fields that tools poll to see whether a save or rewrite is done. */
     void writeInfo(Report report) {
         report.add("rdb_changes_since_last_save", Math.max(0, statistics.writes() - savedWrites));
-        report.add("rdb_bgsave_in_progress", saving.isDone() ? 0 : 1);
+        report.add("rdb_bgsave_in_progress", saving.isDone() && !isSavingAtPoint ? 0 : 1);
         report.add("rdb_last_save_time", savedSeconds);
-        report.add("rdb_last_bgsave_status", save.status());
+        report.add("rdb_last_bgsave_status", hasSaveFailed ? "err" : "ok");
         report.add("rdb_saves", saves);
         report.add("aof_rewrite_in_progress", rewriting.isDone() ? 0 : 1);
         report.add("aof_last_bgrewrite_status", flush.status());
@@ -108,15 +135,50 @@ public final class PersistenceCommands {
         call.reply().status("Background saving started");
     }
 
+    private boolean allowsSavePoints() {
+        return deployment.snapshotFile() != null && deployment.cluster() == null;
+    }
+
     private void startSave(Call call) {
+        if (deployment.snapshotFile() != null && deployment.cluster() != null) {
+            throw new CommandException(
+                    "ERR a node of a cluster writes no snapshot file; start the nodes with --backup");
+        }
         long writes = statistics.writes();
-        saving =
-                save.request(call)
-                        .thenRun(() -> {
-                            savedSeconds = clock.lastMillis() / 1000;
-                            savedWrites = writes;
-                            saves++;
-                        });
+        saving = save.request(call).whenComplete((_, failure) -> endSave(writes, failure));
+    }
+
+    private void saveIfDue(SnapshotFile file) {
+        if (!points.exist() || !saving.isDone() || isSavingAtPoint || deployment.isLoading()) {
+            return;
+        }
+        long start = clock.source().millis();
+        long writes = statistics.writes();
+        if (!points.isPaused(start)
+                && (file.isOverdue()
+                        || points.isReached(start / 1000 - savedSeconds, writes - savedWrites))) {
+            isSavingAtPoint = true;
+            var _ =
+                    saveAtPoint
+                            .request()
+                            .whenComplete((_, failure) -> {
+                                isSavingAtPoint = false;
+                                points.pause(start, clock.source().millis(), failure != null);
+                                // A client that waits for LASTSAVE means its own, later save.
+                                if (saving.isDone()) {
+                                    endSave(writes, failure);
+                                }
+                            });
+        }
+    }
+
+    private void endSave(long writes, @Nullable Throwable failure) {
+        hasSaveFailed = failure != null;
+        if (failure == null) {
+            savedSeconds = clock.source().millis() / 1000;
+            savedWrites = Math.max(savedWrites, writes);
+            saves++;
+        }
     }
 
     private void rewrite(Call call) {

@@ -45,12 +45,13 @@ public final class Settings {
             StaleReads staleReads,
             Deployment deployment,
             StreamNodeLimits nodeLimits,
-            Searches searches) {
+            Searches searches,
+            PersistenceCommands persistence) {
         return Stream.of(
                         adjustable(clients, slowLog, tracked, pubSub),
                         streamNodes(nodeLimits),
                         List.copyOf(SearchSettings.of(searches).values()),
-                        List.of(busyThreshold(busyScripts)),
+                        List.of(busyThreshold(busyScripts), persistence.saveSetting()),
                         LatencyCommands.settings(statistics),
                         List.of(evictionPolicy(deployment.diskBound()), staleReads(staleReads)),
                         fixed(deployment),
@@ -219,10 +220,6 @@ public final class Settings {
                         deployment.cluster() != null
                                 ? "a cluster fsyncs every write"
                                 : "it is chosen at startup, with --sync"),
-                Setting.fixed(
-                        "save",
-                        () -> "",
-                        "the store is always on disk; use logkv backup, or schedule BGSAVE"),
                 Setting.memory(
                         "maxmemory", 0, Long.MAX_VALUE, () -> 0, Settings::requireNoMemoryLimit),
                 Setting.fixed(

@@ -55,6 +55,14 @@ final class StoreTask {
         return result;
     }
 
+    /** Requests a run that covers the writes that have been committed. */
+    CompletableFuture<Boolean> request() {
+        var result = new CompletableFuture<Boolean>();
+        waiting.add(result);
+        startNext();
+        return result;
+    }
+
     /** Returns the outcome of the last run, as {@code INFO} spells it. */
     String status() {
         return hasFailed ? "err" : "ok";

@@ -44,27 +44,26 @@ final class TimeFormat {
                         parsed.isSupported(field)
                                 ? field.checkValidValue(parsed.getLong(field))
                                 : absent;
-LocalDateTime time =
-                    LocalDateTime.of(
-                                    (int) read.applyAsLong(ChronoField.YEAR, 1900),
-                                    (int) read.applyAsLong(ChronoField.MONTH_OF_YEAR, 1),
-                                    1,
-                                    0,
-                                    0)
-                            .plusDays(
-                                    read.applyAsLong(ChronoField.DAY_OF_MONTH, 0)
-                                            + read.applyAsLong(ChronoField.DAY_OF_YEAR, 0)
-                                            - 1)
-                            .plusHours(
-                                    read.applyAsLong(ChronoField.HOUR_OF_DAY, 0)
-                                            + read.applyAsLong(ChronoField.CLOCK_HOUR_OF_AMPM, 0)
-                                                    % 12
-                                            + 12 * read.applyAsLong(ChronoField.AMPM_OF_DAY, 0))
-                            .plusMinutes(read.applyAsLong(ChronoField.MINUTE_OF_HOUR, 0))
-                            .plusSeconds(read.applyAsLong(ChronoField.SECOND_OF_MINUTE, 0));
-            return parsed.isSupported(ChronoField.INSTANT_SECONDS)
-                                    ? parsed.getLong(ChronoField.INSTANT_SECONDS)
-                                    : time.toEpochSecond(ZoneOffset.UTC);
+        LocalDateTime time =
+                LocalDateTime.of(
+                                (int) read.applyAsLong(ChronoField.YEAR, 1900),
+                                (int) read.applyAsLong(ChronoField.MONTH_OF_YEAR, 1),
+                                1,
+                                0,
+                                0)
+                        .plusDays(
+                                read.applyAsLong(ChronoField.DAY_OF_MONTH, 0)
+                                        + read.applyAsLong(ChronoField.DAY_OF_YEAR, 0)
+                                        - 1)
+                        .plusHours(
+                                read.applyAsLong(ChronoField.HOUR_OF_DAY, 0)
+                                        + read.applyAsLong(ChronoField.CLOCK_HOUR_OF_AMPM, 0) % 12
+                                        + 12 * read.applyAsLong(ChronoField.AMPM_OF_DAY, 0))
+                        .plusMinutes(read.applyAsLong(ChronoField.MINUTE_OF_HOUR, 0))
+                        .plusSeconds(read.applyAsLong(ChronoField.SECOND_OF_MINUTE, 0));
+        return parsed.isSupported(ChronoField.INSTANT_SECONDS)
+                ? parsed.getLong(ChronoField.INSTANT_SECONDS)
+                : time.toEpochSecond(ZoneOffset.UTC);
     }
 
     private static DateTimeFormatter formatter(String format) {

@@ -113,10 +113,13 @@ public final class Matches {
                 reader, formula, isOnlyNearest ? new Condition.Or(List.of()) : condition, true);
     }
 
-    /** Returns the documents with the highest scores, and among equal ones the oldest. */
-    public long[] firstByScore(Formula formula, long count) {
+    /**
+     * Returns the documents with the highest scores, and among equal ones the oldest. Unless the
+     * scores are shown, lengths alone order nothing, because that would read every match.
+     */
+    public long[] firstByScore(Formula formula, long count, boolean isShown) {
         var scorer = new Scorer(reader, formula, condition, false);
-        if (scorer.distinguishes() && size() > 1) {
+        if (scorer.distinguishes() && (isShown || !scorer.ranksByLength()) && size() > 1) {
             return scorer.best(this, count).stream().mapToLong(Scorer.Scored::number).toArray();
         }
         reader.budget().reserve(2L * Long.BYTES * Math.min(count, size()));

@@ -67,6 +67,11 @@ public final class Scorer {
         return meanLength > 0 && hasTerms(condition);
     }
 
+    /** Returns whether only the lengths of their texts would order the matches. */
+    boolean ranksByLength() {
+        return condition instanceof Condition.All || hasEqualTerms(condition);
+    }
+
     /** Returns the scores of matching documents. */
     public double[] scores(long[] numbers) {
         double[] scores = new double[numbers.length];

@@ -6,8 +6,15 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.query.Query;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.lucene.util.automaton.Automaton;
 import org.apache.lucene.util.automaton.ByteRunAutomaton;
+import org.apache.lucene.util.automaton.ByteRunnable;
 import org.apache.lucene.util.automaton.LevenshteinAutomata;
+import org.apache.lucene.util.automaton.NFARunAutomaton;
+import org.apache.lucene.util.automaton.Operations;
+import org.apache.lucene.util.automaton.UTF32ToUTF8;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +33,19 @@ final class WordPattern {
     /** Redis's limit for a fuzzy word, which bounds the size of its automaton. */
     private static final int FUZZY_BYTES_MAX = 100;
 
+    /** The limit with three edits, whose automaton grows with the square of the length. */
+    private static final int THREE_EDITS_BYTES_MAX = 40;
+
     private final Query.Term term;
-    private final @Nullable ByteRunAutomaton fuzzy;
+    private final @Nullable ByteRunnable fuzzy;
 
     WordPattern(Query.Term term) {
-        int bytesMax = term.edits() > 0 ? FUZZY_BYTES_MAX : Names.PREFIX_BYTES;
+        int bytesMax =
+                switch (term.edits()) {
+                    case 0 -> Names.PREFIX_BYTES;
+                    case 1, 2 -> FUZZY_BYTES_MAX;
+                    default -> THREE_EDITS_BYTES_MAX;
+                };
         if (term.text().length() > bytesMax) {
             throw new CommandException(
                     "ERR the pattern "
@@ -39,16 +54,14 @@ final class WordPattern {
                             + bytesMax
                             + " bytes");
         }
-        if (term.edits() > LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE) {
-            throw Arguments.unsupported("fuzzy matching with more than two edits");
-        }
         this.term = term;
         String letters = new String(Text.bytes(term.text()), StandardCharsets.UTF_8);
         fuzzy =
-                term.edits() == 0
-                        ? null
-                        : new ByteRunAutomaton(
-                                new LevenshteinAutomata(letters, false).toAutomaton(term.edits()));
+                switch (term.edits()) {
+                    case 0 -> null;
+                    case 1, 2 -> new ByteRunAutomaton(within(letters, term.edits()));
+                    default -> withinThreeEdits(letters);
+                };
     }
 
     /** Returns what every matching word starts with. */
@@ -78,5 +91,25 @@ final class WordPattern {
             }
         }
         return fuzzy.isAccept(state) ? MATCHES : WHOLE_WORD;
+    }
+
+    private static Automaton within(String letters, int edits) {
+        return new LevenshteinAutomata(letters, false).toAutomaton(edits);
+    }
+
+    /**
+     * Lucene has at most two edits, so allow two in some start of the word, and one in the rest.
+     */
+    private static ByteRunnable withinThreeEdits(String letters) {
+        List<Automaton> splits =
+                IntStream.rangeClosed(0, letters.codePointCount(0, letters.length()))
+                        .map(count -> letters.offsetByCodePoints(0, count))
+                        .mapToObj(at ->
+                                Operations.concatenate(
+                                        List.of(
+                                                within(letters.substring(0, at), 2),
+                                                within(letters.substring(at), 1))))
+                        .toList();
+        return new NFARunAutomaton(new UTF32ToUTF8().convert(Operations.union(splits)), 256);
     }
 }

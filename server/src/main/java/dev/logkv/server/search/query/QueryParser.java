@@ -174,7 +174,7 @@ public final class QueryParser {
     private Query word(List<String> fields) {
         refuseWildcard();
         int edits = 0;
-        while (in.accept("%")) {
+        while (edits < 3 && in.accept("%")) {
             edits++;
         }
         boolean isOpenLeft = edits == 0 && in.accept("*");
