@@ -65,11 +65,7 @@ def snapshot_is_loaded_once() -> None:
     assert "seems to hold" not in server.log()
     assert server.stop() == 0
 
-    expect("Fatal error loading", up("documents", IMAGE="redis").failure())
-    server = up("documents").ready()
-    assert redis("save") == "OK"
     run("chown", "999", "documents/dump.rdb")
-    assert server.stop() == 0
     assert run_redis("documents", "lpop tasks\nrpush tasks c") == "b\n1"
     expect("Redis has written", up("documents").failure())
     os.remove("documents/dump.rdb")

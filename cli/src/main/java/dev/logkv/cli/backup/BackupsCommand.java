@@ -90,6 +90,9 @@ public final class BackupsCommand implements Callable<Integer> {
                 exitCode = Math.max(exitCode, list(repository.shard(shard)));
             }
         }
+        if (isCluster && exitCode == ExitCodes.OK && hasDiverged(repository)) {
+            return verify ? ExitCodes.USAGE : ExitCodes.OK;
+        }
         List<String> problems = ClusterBackups.load().problems(repository);
         if (isCluster && !json && problems.isEmpty() && exitCode == ExitCodes.OK) {
             printCluster(repository);
@@ -104,6 +107,18 @@ public final class BackupsCommand implements Callable<Integer> {
             context.streams().out().line("the verification of the cluster has failed; see above");
         }
         return exitCode;
+    }
+
+    /** Reports clusters that have written to different shards, which no single shard shows. */
+    private boolean hasDiverged(Backup repository) {
+        try {
+            var _ = ServerBackups.ofOneCluster(repository);
+            return false;
+        } catch (IllegalArgumentException dispute) {
+            context.streams().out().flush();
+            context.streams().say(String.valueOf(dispute.getMessage()));
+            return true;
+        }
     }
 
     private void printCluster(Backup repository) {

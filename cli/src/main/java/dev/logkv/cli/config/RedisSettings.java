@@ -99,9 +99,9 @@ public final class RedisSettings {
                 .formatted(System.getProperty("user.name"));
     }
 
-    /** Returns the save points, as {@code CONFIG SET} takes them. */
-    public String savePoints() {
-        return value("save", "3600 1 300 100 60 10000");
+    /** Returns the directory of the store, unless LogKV's own settings name another. */
+    public Path defaultStore() {
+        return directory().resolve(STORE);
     }
 
     public boolean isAppendOnly() {

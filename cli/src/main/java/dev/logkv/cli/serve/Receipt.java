@@ -20,6 +20,8 @@ record Receipt(List<String> lines) {
     /** Precedes the identities of LogKV's own files. */
     private static final String OWN = "logkv ";
 
+    private static final String EMPTY = "empty";
+
     static Receipt read(Path file) throws IOException {
         return new Receipt(Files.exists(file) ? Files.readAllLines(file) : List.of());
     }
@@ -33,8 +35,19 @@ record Receipt(List<String> lines) {
         return new Receipt(lines);
     }
 
-    static Receipt ofOwn(RdbServer server, List<String> identities) {
-        return of(server, identities.stream().map(identity -> OWN + identity).toList());
+    /** Returns the receipt with LogKV's own files in place of all others. */
+    Receipt withOwn(List<String> identities) {
+        return of(
+                server(),
+                Stream.concat(
+                                identities.stream().map(identity -> OWN + identity),
+                                Stream.of(EMPTY).filter(_ -> beganEmpty()))
+                        .toList());
+    }
+
+    /** Returns whether the store was not loaded from any file. */
+    boolean beganEmpty() {
+        return lines.isEmpty() || lines.contains(EMPTY);
     }
 
     RdbServer server() {

@@ -44,8 +44,8 @@ final class RedisImport {
     List<Path> filesToLoad() throws IOException {
         if (DiskStores.holdsStore(store)) {
             checkUnchanged(RedisFiles.all(redis));
-            if (Files.exists(receipt) && Files.size(receipt) == 0) {
-                RedisFiles.warnOfOtherVolumes(); // the store began empty
+            if (Files.exists(receipt) && Receipt.read(receipt).beganEmpty()) {
+                RedisFiles.warnOfOtherVolumes();
             }
             return List.of();
         }

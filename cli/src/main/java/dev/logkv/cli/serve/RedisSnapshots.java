@@ -37,7 +37,13 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
                     + OLD_SUFFIX
                     + ". To move back, run SAVE in LogKV, and start Redis with 'appendonly no'.\n";
 
+    private static final String STOCK_SAVE_POINTS = "3600 1 300 100 60 10000";
+
     private final RedisSettings redis;
+
+    /** False if the store is elsewhere, so that other servers may share Redis's directory. */
+    private final boolean ownsDirectory;
+
     private final Path receipt;
     private final Set<String> warnings = new HashSet<>();
 
@@ -49,11 +55,16 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
 
     private volatile boolean isOverdue;
     private volatile boolean isStopping;
-    private volatile boolean isLastSaveDue;
 
-    RedisSnapshots(RedisSettings redis, Path receipt) {
+    RedisSnapshots(RedisSettings redis, FirstStart start) {
         this.redis = redis;
-        this.receipt = receipt;
+        receipt = start.receipt();
+        ownsDirectory = start.store().equals(redis.defaultStore());
+    }
+
+    /** Returns the save points, as {@code CONFIG SET} takes them. */
+    String savePoints() {
+        return redis.value("save", ownsDirectory || Files.exists(file()) ? STOCK_SAVE_POINTS : "");
     }
 
     Path file() {
@@ -82,6 +93,7 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
      * is logged, because the store is usable anyway.
      */
     void retire() {
+        hasTakenOver = true;
         try {
             retireOrFail();
         } catch (IOException e) {
@@ -99,9 +111,8 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
         retire();
         try {
             withdrawLog();
-            if (Files.exists(file()) && !isPlaceholder(file())) {
-                setAside(file());
-                place(file());
+            if (Files.exists(file())) {
+                withdrawSnapshot();
             }
         } catch (IOException e) {
             ServerLog.warn(
@@ -118,7 +129,7 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
     @Override
     public synchronized void accept(LogKV store) {
         try {
-            save(store, () -> isLastSaveDue);
+            save(store, () -> isStopping);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -129,41 +140,36 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
         if (!hasTakenOver) {
             throw new CommandException("ERR the server is still starting");
         }
+        boolean hasFailed = true;
         try {
-            save(store, () -> isStopping);
-        } catch (IOException e) {
-            giveUp();
-            throw failure(e);
+            accept(store);
+            hasFailed = false;
+        } finally {
+            if (hasFailed && !isStopping) {
+                giveUp();
+            }
         }
     }
 
     /**
-     * Also leaves the snapshot as the append-only file, if Redis would load that. A kill during the
-     * save leaves placeholders.
+     * Also leaves the snapshot as the append-only file, if Redis would load that. A kill or a
+     * failure during the save leaves placeholders.
      */
     @Override
     public void saveAtStop(LogKV store) {
         isStopping = true;
-        isLastSaveDue = true;
         synchronized (this) {
             try {
-                if (hasTakenOver && savedSequence != sequenceOf(store)) {
-                    place(file());
-                    ServerLog.info("the store is complete; writing " + file() + " for Redis");
-                    save(store, () -> false);
-                }
-                if (hasTakenOver && redis.isAppendOnly()) {
-                    Files.copy(file(), unfinishedFile(), StandardCopyOption.COPY_ATTRIBUTES);
-                    install(RedisFiles.appendOnly(redis).getFirst());
+                if (hasTakenOver) {
+                    saveLast(store);
                 }
             } catch (IOException e) {
-                giveUp();
                 throw failure(e);
             }
         }
     }
 
-    /** Abandons the save of a save point, and waits until no save reads the store. */
+    /** Abandons any save, and waits until it no longer reads the store. */
     @Override
     public void close() {
         isStopping = true;
@@ -179,7 +185,7 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
         if (!areOwn(log) && Files.notExists(manifest)) {
             setAside(log.getFirst());
             place(log.getFirst());
-        } else if (!areOwn(log) || (log.isEmpty() && redis.isAppendOnly())) {
+        } else if (!areOwn(log) || (log.isEmpty() && redis.isAppendOnly() && ownsDirectory)) {
             // Without an append-only file, such a Redis would start empty.
             if (!log.isEmpty()) {
                 setAside(manifest.resolveSibling(""));
@@ -193,21 +199,49 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
             place(file());
         }
         isOverdue = Files.exists(file()) && isPlaceholder(file());
-        hasTakenOver = true;
+    }
+
+    private void saveLast(LogKV store) throws IOException {
+        retireOrFail();
+        if (savedSequence != sequenceOf(store)
+                || Files.notExists(file())
+                || isPlaceholder(file())) {
+            withdrawSnapshot();
+            ServerLog.info("the store is complete; writing " + file() + " for Redis");
+            save(store, () -> false);
+        }
+        List<Path> log = RedisFiles.appendOnly(redis);
+        if (redis.isAppendOnly() && !log.isEmpty()) {
+            try {
+                Files.copy(file(), unfinishedFile(), StandardCopyOption.COPY_ATTRIBUTES);
+                install(log.getFirst());
+            } finally {
+                Files.deleteIfExists(unfinishedFile());
+            }
+        }
     }
 
     /** Withdraws the file after a failed save, because Redis would have had a newer one. */
     private void giveUp() {
         try {
-            Files.deleteIfExists(unfinishedFile());
-            if (hasTakenOver) {
-                place(file());
-                savedSequence = -1;
-                isOverdue = true;
-            }
+            retireOrFail();
+            withdrawSnapshot();
         } catch (IOException e) {
             ServerLog.warn("%s is outdated, so delete it: %s".formatted(file(), reason(e)));
         }
+    }
+
+    /** Puts a placeholder in the place of LogKV's snapshot, which is kept until the next save. */
+    private void withdrawSnapshot() throws IOException {
+        if (Files.exists(file()) && !isPlaceholder(file())) {
+            EngineTools.move(file(), outdatedFile());
+        }
+        place(file());
+        isOverdue = true;
+    }
+
+    private Path outdatedFile() {
+        return Path.of(file() + ".outdated");
     }
 
     /** Replaces the snapshot file atomically with one of the store. */
@@ -220,6 +254,7 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
                     .filter(warnings::add)
                     .forEach(warning -> ServerLog.warn(file() + ": " + warning));
             install(file());
+            Files.deleteIfExists(outdatedFile());
         } finally {
             Files.deleteIfExists(unfinishedFile());
         }
@@ -243,7 +278,7 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
                 identities.add(RedisFiles.identity(file, file));
             }
         }
-        Receipt.ofOwn(old.server(), identities).write(receipt);
+        old.withOwn(identities).write(receipt);
         EngineTools.move(unfinishedFile(), name);
         Directories.sync(name.toAbsolutePath().resolveSibling(""));
     }

@@ -86,10 +86,7 @@ final class ServerRun {
         this.settings = settings;
         this.stop = stop;
         this.firstStart = new FirstStart(store.directory());
-        snapshots =
-                given.redis()
-                        .map(redis -> new RedisSnapshots(redis, firstStart.receipt()))
-                        .orElse(null);
+        snapshots = given.redis().map(redis -> new RedisSnapshots(redis, firstStart)).orElse(null);
     }
 
     private ServerOptions options() {
@@ -273,7 +270,7 @@ final class ServerRun {
     /** Passes Redis's parameters to a new standalone server, and lets a signal stop it. */
     private void configure(LogKVServer server, WarmUp warmUp) {
         setParameters(server);
-        given.redis().ifPresent(redis -> set(server, "save", redis.savePoints()));
+        Optional.ofNullable(snapshots).ifPresent(files -> set(server, "save", files.savePoints()));
         stop.onSignal(() -> {
             warmUp.stop();
             close(server);
@@ -289,7 +286,9 @@ final class ServerRun {
         if (given.orElse(WARM_UP, true)) {
             var _ = warmUp.startBeside(server::receivedBytes);
         }
-        try (var _ = snapshots) {
+        // SHUTDOWN only ends the wait. Closing the server takes its last save.
+        try (var _ = snapshots;
+                server) {
             server.awaitClose();
         }
     }

@@ -142,7 +142,7 @@ class RedisSettingsTest {
                 .contains("port 2", "bind 127.0.0.1", "allow-no-password no", "scripts no");
         RedisSettings redis = Objects.requireNonNull(configuration.redis());
         assertThat(redis.parameters()).isEqualTo(Map.of("timeout", "60"));
-        assertThat(redis.savePoints()).isEmpty();
+        assertThat(redis.value("save", "stock")).isEmpty();
         assertThat(String.join("\n", redis.notes())).contains("a restart keeps all data", ": hz");
         assertThat(messages.toString(StandardCharsets.UTF_8)).isEmpty();
     }
@@ -158,7 +158,7 @@ class RedisSettingsTest {
                                         "--loadmodule redisearch.so DEFAULT_DIALECT 2")
                                 .redis());
 
-        assertThat(redis.savePoints()).isEqualTo("60 9 5 1");
+        assertThat(redis.value("save", "stock")).isEqualTo("60 9 5 1");
         assertThat(redis.parameters()).containsEntry("search-default-dialect", "2");
     }
 

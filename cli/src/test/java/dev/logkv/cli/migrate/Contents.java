@@ -53,6 +53,9 @@ record Contents(Map<String, List<Object>> values) {
     }
 
     private static Map<Object, Long> fieldDeadlines(Server server, String key) {
+        if (!server.hasFieldDeadlines()) {
+            return Map.of();
+        }
         List<?> fields = (List<?>) server.call("HKEYS", key);
         Stream<Object> command = Stream.of("HPEXPIRETIME", key, "FIELDS", fields.size());
         List<?> times = (List<?>) server.call(Stream.concat(command, fields.stream()).toArray());

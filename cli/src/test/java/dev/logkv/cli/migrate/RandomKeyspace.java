@@ -47,7 +47,9 @@ final class RandomKeyspace {
     private void hash(String key, int size) {
         List<String> fields = Stream.generate(this::element).limit(size).toList();
         add("HSET", key, size, i -> List.of(fields.get(i), element()));
-        for (int i = random.nextInt(3) * Math.min(size, 50); i > 0; i--) {
+        for (int i = random.nextInt(3) * Math.min(size, 50);
+                i > 0 && server.hasFieldDeadlines();
+                i--) {
             run("HPEXPIREAT", key, deadline(), "FIELDS", 1, fields.get(random.nextInt(size)));
         }
     }

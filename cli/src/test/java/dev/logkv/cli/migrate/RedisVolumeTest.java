@@ -1,5 +1,8 @@
 package dev.logkv.cli.migrate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.logkv.build.Effort;
 import dev.logkv.build.InSuite;
 import java.nio.file.Path;
@@ -84,13 +87,11 @@ class RedisVolumeTest {
     void stop_leavesFilesFromWhichTheReplacedServerHasTheSameData(String program, String appendOnly)
             throws Exception {
         long seed = Effort.seed(1);
-        Server old = servers.program(program, temp, "--appendonly", appendOnly);
-        old.run("CONFIG SET appendonly no", "CONFIG SET appendonly " + appendOnly);
-        Servers.await(() ->
-                old.text("INFO persistence")
-                        .matches("(?s).*aof_rewrite_in_progress:0.*aof_rewrite_scheduled:0.*"));
+        Server old = servers.program(program, temp);
         new RandomKeyspace(new Random(seed), old).fill(100, 1000);
         addBoundaries(old);
+        old.run("CONFIG SET appendonly " + appendOnly);
+        Servers.await(() -> old.text("INFO persistence").contains("aof_rewrite_in_progress:0"));
         old.run("SAVE");
         String directory = ((List<?>) old.call("CONFIG", "GET", "dir")).getLast().toString();
         String[] settings = {"--dir", directory, "--appendonly", appendOnly};
@@ -102,7 +103,12 @@ class RedisVolumeTest {
         logkv.run("FT.CREATE i PREFIX 1 none SCHEMA t TAG");
         List.of(old, logkv).forEach(server -> server.run("SET late 1"));
 
-        servers.stopLastProcess();
+        if (appendOnly.equals("yes")) {
+            assertThatThrownBy(() -> logkv.call("SHUTDOWN")).as("the connection ends").isNotNull();
+        } else {
+            servers.last().destroy();
+        }
+        assertThat(servers.last().waitFor()).isZero();
 
         Server back = servers.program(program, temp, settings);
         Contents.of(List.of(back), 3).assertEqualTo(Contents.of(List.of(old), 3), "seed " + seed);

@@ -111,11 +111,11 @@ class SearchMigrateTest {
 
         assertThat(String.join(" ", IndexDescription.of(info).words()))
                 .isEqualTo(
-                        "FILTER @n>1 ON HASH SCHEMA v AS v VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 g AS p GEOSHAPE SORTABLE");
+                        "FILTER @n>1 ON HASH SCHEMA v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 16 g AS p GEOSHAPE SORTABLE");
     }
 
     @Test
-    void descriptions_ofOneIndexByRedisAndValkey_areEqual() {
+    void descriptions_ofOneIndexByRedisAndValkey_match() {
         var algorithm =
                 new ArrayList<Object>(
                         words(
@@ -140,9 +140,9 @@ class SearchMigrateTest {
                         words(
                                 "identifier v attribute v type VECTOR algorithm HNSW data_type FLOAT32 dim 2 distance_metric L2 M 4"));
 
-        assertThat(IndexDescription.of(valkey))
-                .isEqualTo(IndexDescription.of(redis))
-                .isNotEqualTo(IndexDescription.of(info("key_type HASH", vector)));
+        assertThat(Stream.of(redis, info("key_type HASH", vector)).map(IndexDescription::of))
+                .map(IndexDescription.of(valkey)::matches)
+                .containsExactly(true, false);
     }
 
     private static Reply info(String definition, List<?>... fields) {

@@ -38,6 +38,10 @@ public final class Server implements AutoCloseable {
         return server;
     }
 
+    boolean hasFieldDeadlines() {
+        return ((List<?>) call("COMMAND", "INFO", "HPEXPIREAT")).getFirst() != null;
+    }
+
     public List<String> keys() {
         return ((List<?>) call("KEYS", "*")).stream().map(String.class::cast).toList();
     }

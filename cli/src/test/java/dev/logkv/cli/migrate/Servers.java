@@ -169,10 +169,9 @@ public final class Servers implements AfterEachCallback {
         return new Server(keep(new Proxy(server.port, text, () -> {}, true)).port());
     }
 
-    /** Stops the process that was started last with a signal, and waits for its end. */
-    void stopLastProcess() throws InterruptedException {
-        last.destroy();
-        last.waitFor();
+    /** Returns the process that was started last. */
+    Process last() {
+        return last;
     }
 
     private Server start(List<String> command, int port) throws Exception {

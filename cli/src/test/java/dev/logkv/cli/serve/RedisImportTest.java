@@ -351,6 +351,46 @@ class RedisImportTest {
         assertThat(snapshot).hasSameBinaryContentAs(SNAPSHOT);
     }
 
+    @Test
+    void stop_afterAJobHasMovedTheFile_savesAgain_andKeepsTheOldFileIfThatFails()
+            throws IOException {
+        serving =
+                (start, db) -> {
+                    start.succeed();
+                    RedisSnapshots snapshots = snapshots(start);
+                    snapshots.retire();
+                    snapshots.accept(db);
+                    assertThat(snapshots.file().toFile().delete()).isTrue();
+                    snapshots.saveAtStop(db);
+                    assertThat(snapshots.file())
+                            .content(StandardCharsets.ISO_8859_1)
+                            .startsWith("REDIS");
+                    snapshots = snapshots(start);
+                    snapshots.retire();
+                    LogKV closed = LogKV.inMemory();
+                    closed.close();
+                    RedisSnapshots failing = snapshots;
+                    assertThatThrownBy(() -> failing.saveAtPoint(closed))
+                            .isInstanceOf(IllegalStateException.class);
+                };
+
+        start();
+
+        assertThat(RedisSnapshots.isPlaceholder(volume.resolve("dump.rdb"))).isTrue();
+        assertThat(volume.resolve("dump.rdb.outdated")).isNotEmptyFile();
+    }
+
+    @Test
+    void store_thatIsElsewhere_leavesASharedDirectoryAlone() {
+        RedisSnapshots snapshots =
+                snapshots(new FirstStart(volume.resolve("one")), "--appendonly", "yes");
+
+        snapshots.retire();
+
+        assertThat(snapshots.savePoints()).isEmpty();
+        assertThat(volume).isEmptyDirectory();
+    }
+
     /** Starts and stops a server with save points, as the command does. */
     private void serveAndStop(FirstStart start, LogKV db, String... arguments) {
         start.succeed();
@@ -403,7 +443,7 @@ class RedisImportTest {
     private RedisSnapshots snapshots(FirstStart start, String... arguments) {
         var all = new ArrayList<>(List.of("--dir", volume.toString()));
         all.addAll(List.of(arguments));
-        return new RedisSnapshots(settings(all), start.receipt());
+        return new RedisSnapshots(settings(all), start);
     }
 
     private RedisSettings settings(List<String> arguments) {

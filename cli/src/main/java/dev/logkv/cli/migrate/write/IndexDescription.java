@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed definition of a search index, from the {@code FT.INFO} of Redis, valkey-search or
- * LogKV. Equal definitions give equal results. Defaults and tuning are left out. Whatever is not
- * known here is kept, so that the target refuses it. Each character of the texts is one byte.
+ * LogKV. Defaults are left out. Whatever is not known here is kept, so that the target refuses it.
+ * Each character of the texts is one byte.
  *
  * @param options the arguments of each option of {@code FT.CREATE}
- * @param fields the words of each field
+ * @param fields the words of each field, by those words without the tuning
  */
-public record IndexDescription(SortedMap<String, List<String>> options, Set<List<String>> fields) {
+public record IndexDescription(
+        SortedMap<String, List<String>> options, Map<List<String>, List<String>> fields) {
 
     /** The options of {@code FT.CREATE}, by their names in the reply. */
     private static final Map<String, String> OPTIONS =
@@ -60,10 +61,12 @@ public record IndexDescription(SortedMap<String, List<String>> options, Set<List
                     "a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to was will with"
                             .split(" "));
 
-    /** The properties of a field that are statistics or tuning. */
+    private static final Pattern TUNING =
+            Pattern.compile("(?i)m|ef_construction|ef_runtime|epsilon");
+
+    /** The properties of a field that have no effect on a query. */
     private static final Pattern WITHOUT_EFFECT =
-            Pattern.compile(
-                    "(?i)m|ef_construction|ef_runtime|epsilon|rerank|size|capacity|block_size|user_indexed_memory");
+            Pattern.compile("(?i)rerank|size|capacity|block_size|user_indexed_memory");
 
     public static IndexDescription of(Reply info) {
         Map<String, Reply> all = new HashMap<>(info.fields());
@@ -86,9 +89,17 @@ public record IndexDescription(SortedMap<String, List<String>> options, Set<List
             options.put("STOPWORDS", counted(stopWords));
         }
         boolean isJson = List.of("JSON").equals(options.get("ON"));
-        var fields = new LinkedHashSet<List<String>>();
-        info.field("attributes").list().forEach(field -> fields.add(field(field, isJson)));
+        var fields = new LinkedHashMap<List<String>, List<String>>();
+        info.field("attributes")
+                .list()
+                .forEach(field ->
+                        fields.put(field(field, isJson, false), field(field, isJson, true)));
         return new IndexDescription(options, fields);
+    }
+
+    /** Returns whether two indexes are equal but for their tuning and the order of their fields. */
+    public boolean matches(IndexDescription other) {
+        return options.equals(other.options) && fields.keySet().equals(other.fields.keySet());
     }
 
     /** Returns the arguments of {@code FT.CREATE} after the name. */
@@ -99,7 +110,7 @@ public record IndexDescription(SortedMap<String, List<String>> options, Set<List
             words.addAll(arguments);
         });
         words.add("SCHEMA");
-        fields.forEach(words::addAll);
+        fields.values().forEach(words::addAll);
         return words;
     }
 
@@ -107,14 +118,18 @@ public record IndexDescription(SortedMap<String, List<String>> options, Set<List
         return reply.value() instanceof Long ? reply.text() : Text.of(reply.bytes());
     }
 
-    private static List<String> field(Reply description, boolean isJson) {
+    private static List<String> field(Reply description, boolean isJson, boolean isTuned) {
+        var tuning = new ArrayList<String>();
         var properties = new HashMap<String, String>();
         var flags = new TreeSet<String>();
         Deque<String> rest = new ArrayDeque<>(flatten(description).toList());
         while (!rest.isEmpty()) {
             String key = rest.remove();
             String value = Objects.requireNonNullElse(rest.peek(), "");
-            if (WITHOUT_EFFECT.matcher(key).matches()) {
+            if (TUNING.matcher(key).matches()) {
+                tuning.addAll(isTuned ? List.of(key, value) : List.of());
+                rest.poll();
+            } else if (WITHOUT_EFFECT.matcher(key).matches()) {
                 rest.poll();
             } else if (key.matches(
                             "identifier|attribute|type|SEPARATOR|WEIGHT|data_type|dim|dimensions|distance_metric|name")
@@ -142,13 +157,18 @@ public record IndexDescription(SortedMap<String, List<String>> options, Set<List
                                 type));
         if (type.equals("VECTOR")) {
             words.addAll(
-                    List.of(property.apply("algorithm"), "6", "TYPE", property.apply("data_type")));
+                    List.of(
+                            property.apply("algorithm"),
+                            Integer.toString(6 + tuning.size()),
+                            "TYPE",
+                            property.apply("data_type")));
             words.addAll(
                     List.of(
                             "DIM",
                             property.apply("dim"),
                             "DISTANCE_METRIC",
                             property.apply("distance_metric")));
+            words.addAll(tuning);
         } else if (type.equals("TEXT")) {
             words.addAll(List.of("WEIGHT", number(properties.getOrDefault("WEIGHT", "1"))));
         } else if (!property.apply("SEPARATOR").isEmpty()) {

@@ -36,7 +36,7 @@ public final class IndexWriter {
                         index.name(),
                         () -> {
                             create(index.name(), index.words(), false);
-                            setAliases(index.name(), index.aliases());
+                            setAliases(index.name(), index.aliases(), false);
                         });
             }
         }
@@ -73,8 +73,22 @@ public final class IndexWriter {
         return call(target.deployment, "FT.DROPINDEX", name);
     }
 
-    void setAliases(String name, List<String> aliases) {
-        aliases.forEach(alias -> call(target.deployment, "FT.ALIASUPDATE", alias, name).check());
+    /**
+     * Gives an index aliases.
+     *
+     * @param isOwn whether another index that has one of them is an earlier copy
+     */
+    void setAliases(String name, List<String> aliases, boolean isOwn) {
+        for (String alias : aliases) {
+            Reply owner = call(target.deployment, "FT.INFO", alias);
+            if (!replaces
+                    && !isOwn
+                    && owner.refusal() == null
+                    && !IndexDescription.word(owner.field("index_name")).equals(name)) {
+                throw new Refusal("another index of the target has its alias; --replace moves it");
+            }
+            call(target.deployment, "FT.ALIASUPDATE", alias, name).check();
+        }
     }
 
     /** Runs a change of an index, and reports its refusal. */

@@ -53,6 +53,8 @@ public final class SearchIndexes {
     /** The indexes in the source's snapshot, or null. They show aliases that it cannot list. */
     private @Nullable List<RdbIndex> saved;
 
+    private boolean hasCopied;
+
     /** How often the source had changed aliases before that snapshot. */
     private final long earlierAliasCalls;
 
@@ -88,6 +90,7 @@ public final class SearchIndexes {
                 copy(database);
             }
         }
+        hasCopied = true;
         source.select(0);
         target.deployment.select(0);
         if (!copied.isEmpty()) {
@@ -134,7 +137,7 @@ public final class SearchIndexes {
         }
         var description = IndexDescription.of(info);
         Reply existing = IndexWriter.call(target.deployment, "FT.INFO", name);
-        if (existing.refusal() != null || !IndexDescription.of(existing).equals(description)) {
+        if (existing.refusal() != null || !IndexDescription.of(existing).matches(description)) {
             writer.create(name, description.words(), copied.containsKey(index));
         }
         Reply synonyms = IndexWriter.call(source, "FT.SYNDUMP", name);
@@ -149,7 +152,7 @@ public final class SearchIndexes {
                 IndexWriter.call(target.deployment, "FT.ALIASDEL", alias);
             }
         }
-        writer.setAliases(name, aliases);
+        writer.setAliases(name, aliases, hasCopied);
         if (synonyms.value() instanceof List<?> list
                 && !list.isEmpty()
                 && !target.report.isAccepted("FT.SYNUPDATE")) {
