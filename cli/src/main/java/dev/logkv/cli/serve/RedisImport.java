@@ -114,7 +114,7 @@ final class RedisImport {
                                                 ? "Redis has written %s since the store %s was created"
                                                 : "Redis has written %s, which the store %s was not loaded from")
                                         + ". To keep LogKV's data, move Redis's files away. To load them instead, and lose all writes to LogKV, move the store away",
-                                files,
+                                List.of(file),
                                 store));
             }
         }

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  * snapshot of the store, or a <em>placeholder</em> that Redis refuses to load. Redis's own files
  * are renamed. The {@link Receipt} marks the files that LogKV has written. Thread-safe.
  */
-final class RedisSnapshots implements SnapshotFile, AutoCloseable {
+final class RedisSnapshots implements SnapshotFile {
 
     static final String OLD_SUFFIX = ".before-logkv";
 
@@ -169,12 +169,21 @@ final class RedisSnapshots implements SnapshotFile, AutoCloseable {
         }
     }
 
-    /** Abandons any save, and waits until it no longer reads the store. */
-    @Override
-    public void close() {
+    /**
+     * Abandons any save once the server is closed, and waits until it no longer reads the store.
+     * Warns if the stop has not saved, and has left a file that may lack writes.
+     */
+    void finish(LogKV store) {
         isStopping = true;
         synchronized (this) {
             hasTakenOver = false;
+            if (savedSequence != sequenceOf(store)
+                    && file().toFile().isFile()
+                    && file().toFile().length() != PLACEHOLDER.length()) {
+                ServerLog.warn(
+                        "%s has only the data of the last save. Before you move back to Redis, run SHUTDOWN SAVE"
+                                .formatted(file()));
+            }
         }
     }
 

@@ -286,10 +286,10 @@ final class ServerRun {
         if (given.orElse(WARM_UP, true)) {
             var _ = warmUp.startBeside(server::receivedBytes);
         }
-        // SHUTDOWN only ends the wait. Closing the server takes its last save.
-        try (var _ = snapshots;
-                server) {
-            server.awaitClose();
+        server.awaitClose();
+        if (snapshots != null) {
+            server.close(); // SHUTDOWN only ends the wait, and this takes the last save
+            snapshots.finish(db);
         }
     }
 

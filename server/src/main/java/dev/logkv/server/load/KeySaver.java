@@ -99,7 +99,7 @@ public final class KeySaver {
             for (Index searched : Catalog.of(keyspace.database(index))) {
                 note(
                         true,
-                        "does not load search indexes from it",
+                        "skips the search indexes in it, which only LogKV loads",
                         Text.bytes(searched.definition().name()));
                 file.index(definitionOf(index, searched));
             }

@@ -140,8 +140,12 @@ public final class SearchIndexes {
         if (existing.refusal() != null || !IndexDescription.of(existing).matches(description)) {
             writer.create(name, description.words(), copied.containsKey(index));
         }
-        Reply synonyms = IndexWriter.call(source, "FT.SYNDUMP", name);
-        List<String> aliases = aliases(name, synonyms.refusal() == null);
+        // LogKV has no synonyms, and would log the unknown command.
+        Reply synonyms =
+                new Inventory(source).isLogKV()
+                        ? new Reply(null)
+                        : IndexWriter.call(source, "FT.SYNDUMP", name);
+        List<String> aliases = aliases(name, synonyms.value() instanceof List);
         List<String> earlier = copied.put(index, aliases);
         for (String alias : earlier == null ? List.<String>of() : earlier) {
             // Another index may have got the alias, or it may have gone with a replaced index.
