@@ -9,6 +9,7 @@ public final class Searches {
     private final Cursors cursors = new Cursors();
 
     /** The id of the index that each unfinished {@code FT.DROPINDEX} request has begun to drop. */
+    @SuppressWarnings("UndefinedEquals") // a request is known by its identity
     private final Map<byte[][], Long> drops = Collections.synchronizedMap(new WeakHashMap<>());
 
     private volatile int defaultDialect = 1;
