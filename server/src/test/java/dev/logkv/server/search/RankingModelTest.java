@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.offset;
 import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -185,19 +186,19 @@ class RankingModelTest {
 
     private static Clause map(String format, Clause part, DoubleUnaryOperator operator) {
         return new Clause(
-                format.formatted(part.text()),
+                String.format(Locale.ROOT, format, part.text()),
                 doc -> operator.applyAsDouble(part.score().applyAsDouble(doc)));
     }
 
     private static Clause and(Clause left, String format, Clause right) {
         return new Clause(
-                format.formatted(left.text(), right.text()),
+                String.format(Locale.ROOT, format, left.text(), right.text()),
                 doc -> left.score().applyAsDouble(doc) + right.score().applyAsDouble(doc));
     }
 
     private static Clause or(String format, Clause left, Clause right) {
         return new Clause(
-                format.formatted(left.text(), right.text()),
+                String.format(Locale.ROOT, format, left.text(), right.text()),
                 doc ->
                         DoubleStream.of(
                                         left.score().applyAsDouble(doc),

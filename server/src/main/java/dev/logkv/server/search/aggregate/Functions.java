@@ -259,7 +259,7 @@ final class Functions {
     private static Value formatTime(List<Value> values) {
         double seconds = values.getFirst().number();
         return Math.abs(seconds) < SECONDS_MAX
-                ? TimeFormat.format((long) seconds, values.size() > 1 ? text(values, 1) : "%FT%TZ")
+                ? TimeFormat.print((long) seconds, values.size() > 1 ? text(values, 1) : "%FT%TZ")
                 : new Value.Nil();
     }
 

@@ -22,7 +22,7 @@ final class TimeFormat {
 
     private TimeFormat() {}
 
-    static Value format(long seconds, String format) {
+    static Value print(long seconds, String format) {
         return new Value.Str(
                 formatter(format).format(Instant.ofEpochSecond(seconds).atOffset(ZoneOffset.UTC)));
     }
