@@ -64,7 +64,7 @@ final class RedisSnapshots implements SnapshotFile {
 
     /** Returns the save points, as {@code CONFIG SET} takes them. */
     String savePoints() {
-        return redis.value("save", ownsDirectory || Files.exists(file()) ? STOCK_SAVE_POINTS : "");
+        return redis.value("save", usesDirectory() ? STOCK_SAVE_POINTS : "");
     }
 
     Path file() {
@@ -194,7 +194,7 @@ final class RedisSnapshots implements SnapshotFile {
         if (!areOwn(log) && Files.notExists(manifest)) {
             setAside(log.getFirst());
             place(log.getFirst());
-        } else if (!areOwn(log) || (log.isEmpty() && redis.isAppendOnly() && ownsDirectory)) {
+        } else if (!areOwn(log) || (log.isEmpty() && redis.isAppendOnly() && usesDirectory())) {
             // Without an append-only file, such a Redis would start empty.
             if (!log.isEmpty()) {
                 setAside(manifest.resolveSibling(""));
@@ -243,10 +243,18 @@ final class RedisSnapshots implements SnapshotFile {
     /** Puts a placeholder in the place of LogKV's snapshot, which is kept until the next save. */
     private void withdrawSnapshot() throws IOException {
         if (Files.exists(file()) && !isPlaceholder(file())) {
+            // A full disk must fail before the name is vacant, or Redis would start empty.
+            Path next = preparePlaceholder(file());
             EngineTools.move(file(), outdatedFile());
+            EngineTools.move(next, file());
+            Directories.sync(file().toAbsolutePath().resolveSibling(""));
         }
         place(file());
         isOverdue = true;
+    }
+
+    private boolean usesDirectory() {
+        return ownsDirectory || Files.exists(file());
     }
 
     private Path outdatedFile() {
@@ -326,12 +334,17 @@ final class RedisSnapshots implements SnapshotFile {
     /** Replaces a file atomically with a placeholder, or creates that. */
     private static void place(Path file) throws IOException {
         if (Files.notExists(file) || !isPlaceholder(file)) {
-            Path next = Path.of(file + ".new");
-            Files.writeString(
-                    next, PLACEHOLDER, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-            EngineTools.move(next, file);
+            EngineTools.move(preparePlaceholder(file), file);
             Directories.sync(file.toAbsolutePath().resolveSibling(""));
         }
+    }
+
+    private static Path preparePlaceholder(Path file) throws IOException {
+        return Files.writeString(
+                Path.of(file + ".new"),
+                PLACEHOLDER,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.SYNC);
     }
 
     private LogKVException failure(IOException cause) {

@@ -48,6 +48,10 @@ final class SavedCommands {
     /** How long a write may wait for a slow disk. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** The end of the error for an index that cannot be created. */
+    static final String INDEX_ADVICE =
+            ". Start Redis on these files, drop the index with FT.DROPINDEX or create it without that feature, run SAVE and BGREWRITEAOF, and stop Redis when that has finished";
+
     private final Destination target;
     private final Writes writes;
     private final LoggedJson json;
@@ -117,7 +121,7 @@ final class SavedCommands {
         new IndexWriter(target, false).copy(indexes);
         if (target.report.hasProblems()) {
             throw CommandFailure.badInput(
-                    "cannot create a search index, which is named above" + SavedData.INDEX_ADVICE);
+                    "cannot create a search index, which is named above" + INDEX_ADVICE);
         }
         for (Part part : parts) {
             if (!replay(part)) {
@@ -217,7 +221,7 @@ final class SavedCommands {
     private static CommandFailure failure(byte[] start, Refusal refusal) {
         String advice =
                 Text.of(start).matches("(?s)_?FT\\..*")
-                        ? SavedData.INDEX_ADVICE
+                        ? INDEX_ADVICE
                         : ". Start Redis on these files, run BGREWRITEAOF, and stop it when that has finished";
         return CommandFailure.badInput(
                 "cannot replay the command "

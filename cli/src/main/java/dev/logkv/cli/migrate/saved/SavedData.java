@@ -39,10 +39,6 @@ public final class SavedData {
     /** The end of the error for a document or JSON command that the server cannot take. */
     static final String JSON_ADVICE = "; omit --no-json-type to load JSON documents";
 
-    /** The end of the error for an index that cannot be created. */
-    static final String INDEX_ADVICE =
-            ". Start Redis on these files, drop the index with FT.DROPINDEX or create it without that feature, run SAVE and BGREWRITEAOF, and stop Redis when that has finished";
-
     private static final Pattern SNAPSHOT = Pattern.compile("(?s)(REDIS|VALKEY).*");
     private static final int MAGIC_BYTES = 6;
 
@@ -174,7 +170,7 @@ public final class SavedData {
                                     + Subject.quote(Text.bytes(obstacle.index()))
                                     + ": "
                                     + obstacle.reason()
-                                    + INDEX_ADVICE);
+                                    + SavedCommands.INDEX_ADVICE);
                 }
                 indexes.addAll(all);
             }
