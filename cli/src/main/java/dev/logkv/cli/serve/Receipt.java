@@ -67,7 +67,7 @@ record Receipt(List<String> lines) {
 
     /** Returns whether LogKV has written a file. */
     boolean isOwn(Path file) throws IOException {
-        return RedisSnapshots.isPlaceholder(file)
+        return RedisFiles.isPlaceholder(file)
                 || lines.contains(OWN + RedisFiles.identity(file, file));
     }
 

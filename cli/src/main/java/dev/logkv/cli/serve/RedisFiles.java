@@ -7,6 +7,7 @@ import dev.logkv.cli.config.RedisSettings;
 import dev.logkv.server.spi.ClusterProvider;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -21,6 +22,14 @@ import java.util.stream.Stream;
 
 /** Finds Redis's snapshots and append-only files in a server's directory or volume. */
 final class RedisFiles {
+    static final String OLD_SUFFIX = ".before-logkv";
+
+    /** The content of a file that Redis must refuse to load. */
+    static final String PLACEHOLDER =
+            "LogKV has taken over from Redis, and has the newer data. Redis's files now end with "
+                    + OLD_SUFFIX
+                    + ". To move back, run SAVE in LogKV, and start Redis with 'appendonly no'.\n";
+
     private static final String NAMES = "{*.rdb,*.aof,appendonlydir}";
 
     /** The container image keeps the store in this subdirectory of its volume. */
@@ -161,6 +170,11 @@ final class RedisFiles {
         }
         files.sort(null);
         return files;
+    }
+
+    static boolean isPlaceholder(Path file) throws IOException {
+        return Files.size(file) == PLACEHOLDER.length()
+                && Files.readString(file, StandardCharsets.ISO_8859_1).equals(PLACEHOLDER);
     }
 
     /** Returns the line of a file in a receipt, as it will be under a name. */

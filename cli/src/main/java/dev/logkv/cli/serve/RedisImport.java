@@ -51,7 +51,7 @@ final class RedisImport {
         }
         List<Path> files = RedisFiles.toLoad(redis);
         for (Path file : files) {
-            if (RedisSnapshots.isPlaceholder(file)) {
+            if (RedisFiles.isPlaceholder(file)) {
                 throw CommandFailure.unusable(
                         "LogKV has served this directory, but its store %s is missing. Restore it. Otherwise delete the placeholder %s, to start empty or from a snapshot; Redis's old files end with %s"
                                 .formatted(
@@ -59,7 +59,7 @@ final class RedisImport {
                                         file.getFileName().toString().equals("placeholder.aof")
                                                 ? file.getParent()
                                                 : file,
-                                        RedisSnapshots.OLD_SUFFIX));
+                                        RedisFiles.OLD_SUFFIX));
             }
         }
         if (!files.isEmpty()) {

@@ -11,7 +11,6 @@ import dev.logkv.server.rdb.RdbServer;
 import dev.logkv.server.resp.CommandException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,13 +28,6 @@ import java.util.function.BooleanSupplier;
  * are renamed. The {@link Receipt} marks the files that LogKV has written. Thread-safe.
  */
 final class RedisSnapshots implements SnapshotFile {
-
-    static final String OLD_SUFFIX = ".before-logkv";
-
-    private static final String PLACEHOLDER =
-            "LogKV has taken over from Redis, and has the newer data. Redis's files now end with "
-                    + OLD_SUFFIX
-                    + ". To move back, run SAVE in LogKV, and start Redis with 'appendonly no'.\n";
 
     private static final String STOCK_SAVE_POINTS = "3600 1 300 100 60 10000";
 
@@ -69,11 +61,6 @@ final class RedisSnapshots implements SnapshotFile {
 
     Path file() {
         return RedisFiles.snapshotPath(redis);
-    }
-
-    static boolean isPlaceholder(Path file) throws IOException {
-        return Files.size(file) == PLACEHOLDER.length()
-                && Files.readString(file, StandardCharsets.ISO_8859_1).equals(PLACEHOLDER);
     }
 
     /**
@@ -179,7 +166,7 @@ final class RedisSnapshots implements SnapshotFile {
             hasTakenOver = false;
             if (savedSequence != sequenceOf(store)
                     && file().toFile().isFile()
-                    && file().toFile().length() != PLACEHOLDER.length()) {
+                    && file().toFile().length() != RedisFiles.PLACEHOLDER.length()) {
                 ServerLog.warn(
                         "%s has only the data of the last save. Before you move back to Redis, run SHUTDOWN SAVE"
                                 .formatted(file()));
@@ -207,14 +194,14 @@ final class RedisSnapshots implements SnapshotFile {
             setAside(file());
             place(file());
         }
-        isOverdue = Files.exists(file()) && isPlaceholder(file());
+        isOverdue = Files.exists(file()) && RedisFiles.isPlaceholder(file());
     }
 
     private void saveLast(LogKV store) throws IOException {
         retireOrFail();
         if (savedSequence != sequenceOf(store)
                 || Files.notExists(file())
-                || isPlaceholder(file())) {
+                || RedisFiles.isPlaceholder(file())) {
             withdrawSnapshot();
             ServerLog.info("the store is complete; writing " + file() + " for Redis");
             save(store, () -> false);
@@ -242,7 +229,7 @@ final class RedisSnapshots implements SnapshotFile {
 
     /** Puts a placeholder in the place of LogKV's snapshot, which is kept until the next save. */
     private void withdrawSnapshot() throws IOException {
-        if (Files.exists(file()) && !isPlaceholder(file())) {
+        if (Files.exists(file()) && !RedisFiles.isPlaceholder(file())) {
             // A full disk must fail before the name is vacant, or Redis would start empty.
             Path next = preparePlaceholder(file());
             EngineTools.move(file(), outdatedFile());
@@ -321,9 +308,9 @@ final class RedisSnapshots implements SnapshotFile {
     }
 
     private static void setAside(Path path) throws IOException {
-        Path aside = Path.of(path + OLD_SUFFIX);
+        Path aside = Path.of(path + RedisFiles.OLD_SUFFIX);
         for (int number = 2; Files.exists(aside); number++) {
-            aside = Path.of(path + OLD_SUFFIX + "-" + number);
+            aside = Path.of(path + RedisFiles.OLD_SUFFIX + "-" + number);
         }
         EngineTools.move(path, aside);
         ServerLog.info(
@@ -333,7 +320,7 @@ final class RedisSnapshots implements SnapshotFile {
 
     /** Replaces a file atomically with a placeholder, or creates that. */
     private static void place(Path file) throws IOException {
-        if (Files.notExists(file) || !isPlaceholder(file)) {
+        if (Files.notExists(file) || !RedisFiles.isPlaceholder(file)) {
             EngineTools.move(preparePlaceholder(file), file);
             Directories.sync(file.toAbsolutePath().resolveSibling(""));
         }
@@ -342,7 +329,7 @@ final class RedisSnapshots implements SnapshotFile {
     private static Path preparePlaceholder(Path file) throws IOException {
         return Files.writeString(
                 Path.of(file + ".new"),
-                PLACEHOLDER,
+                RedisFiles.PLACEHOLDER,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.SYNC);
     }

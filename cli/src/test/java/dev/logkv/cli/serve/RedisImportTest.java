@@ -262,7 +262,7 @@ class RedisImportTest {
         assertThat(start()).isFalse();
         assertThat(start()).as("its own snapshot is no write by Redis").isFalse();
 
-        assertThat(RedisSnapshots.isPlaceholder(snapshot)).isFalse();
+        assertThat(RedisFiles.isPlaceholder(snapshot)).isFalse();
         Files.move(volume.resolve("store"), volume.resolve("away"));
         serving = (start, _) -> start.succeed();
         assertThat(start()).isTrue();
@@ -334,10 +334,10 @@ class RedisImportTest {
         var snapshots = snapshots(new FirstStart(volume.resolve("store")));
         snapshots.withdrawLog();
 
-        assertThat(RedisSnapshots.isPlaceholder(log)).isTrue();
-        assertThat(RedisSnapshots.isPlaceholder(snapshots.file())).isFalse();
+        assertThat(RedisFiles.isPlaceholder(log)).isTrue();
+        assertThat(RedisFiles.isPlaceholder(snapshots.file())).isFalse();
         snapshots.retireAll();
-        assertThat(RedisSnapshots.isPlaceholder(snapshots.file())).as("on a node").isTrue();
+        assertThat(RedisFiles.isPlaceholder(snapshots.file())).as("on a node").isTrue();
     }
 
     @Test
@@ -376,7 +376,7 @@ class RedisImportTest {
 
         start();
 
-        assertThat(RedisSnapshots.isPlaceholder(volume.resolve("dump.rdb"))).isTrue();
+        assertThat(RedisFiles.isPlaceholder(volume.resolve("dump.rdb"))).isTrue();
         assertThat(volume.resolve("dump.rdb.outdated")).isNotEmptyFile();
     }
 
