@@ -81,12 +81,18 @@ final class RedisSnapshots implements SnapshotFile {
      */
     void retire() {
         hasTakenOver = true;
+        var _ = tryRetire();
+    }
+
+    private boolean tryRetire() {
         try {
             retireOrFail();
+            return true;
         } catch (IOException e) {
             ServerLog.warn(
                     "cannot rename the outdated files of Redis in %s, so delete them: %s"
                             .formatted(redis.directory(), reason(e)));
+            return false;
         }
     }
 
@@ -147,7 +153,7 @@ final class RedisSnapshots implements SnapshotFile {
         isStopping = true;
         synchronized (this) {
             try {
-                if (hasTakenOver) {
+                if (hasTakenOver && tryRetire()) {
                     saveLast(store);
                 }
             } catch (IOException e) {
@@ -198,7 +204,6 @@ final class RedisSnapshots implements SnapshotFile {
     }
 
     private void saveLast(LogKV store) throws IOException {
-        retireOrFail();
         if (savedSequence != sequenceOf(store)
                 || Files.notExists(file())
                 || RedisFiles.isPlaceholder(file())) {

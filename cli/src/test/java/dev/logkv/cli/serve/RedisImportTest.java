@@ -381,6 +381,17 @@ class RedisImportTest {
     }
 
     @Test
+    void stop_whileRedisFilesCannotBeRenamed_succeedsAndLeavesThem() throws IOException {
+        Path snapshot = Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        Files.createDirectories(volume.resolve("dump.rdb.saving/obstacle"));
+        serving = (start, db) -> serveAndStop(start, db);
+
+        assertThat(start()).isTrue();
+
+        assertThat(snapshot).hasSameBinaryContentAs(SNAPSHOT);
+    }
+
+    @Test
     void store_thatIsElsewhere_leavesASharedDirectoryAlone() {
         RedisSnapshots snapshots =
                 snapshots(new FirstStart(volume.resolve("one")), "--appendonly", "yes");
