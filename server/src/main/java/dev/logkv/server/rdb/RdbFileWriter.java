@@ -4,7 +4,7 @@ import dev.logkv.server.resp.Text;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Writes an RDB file for a server. Not thread-safe. */
+/** Writes an RDB file in the encodings of one Redis or Valkey version. Not thread-safe. */
 public final class RdbFileWriter {
 
     private final PayloadWriter out;

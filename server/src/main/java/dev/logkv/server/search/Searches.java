@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** What the searches of one server share. Thread-safe. */
+/** A server's search cursors, unfinished index drops and default dialect. Thread-safe. */
 public final class Searches {
     private final Cursors cursors = new Cursors();
 

@@ -37,7 +37,7 @@ final class Functions {
 
     private Functions() {}
 
-    /** Returns a function that takes so many arguments, or fails. */
+    /** Returns the function of a name. Throws if it is unknown or has another arity. */
     static Function<List<Value>, Value> named(String name, int arguments) {
         Definition definition =
                 switch (name) {
@@ -172,7 +172,8 @@ final class Functions {
     }
 
     /**
-     * A negative offset counts from the end, and a negative length leaves out so many bytes there.
+     * A negative offset counts from the end, and a negative length omits that number of final
+     * bytes.
      */
     private static Value substring(List<Value> values) {
         String whole = text(values, 0);

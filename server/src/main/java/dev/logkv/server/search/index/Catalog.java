@@ -37,7 +37,7 @@ public final class Catalog implements Indexes.Maintainer {
         return null;
     }
 
-    /** Returns whether any database has an index that is not built, or lacks codes. */
+    /** Returns whether any database has an index that has keys to index or vectors to encode. */
     public static boolean hasBuilds(Keyspace keyspace) {
         return nextBuild(keyspace) != null;
     }

@@ -41,9 +41,7 @@ public final class IndexReader implements AutoCloseable {
 
     private static final int READ_AHEAD_BYTES_MAX = 64 << 10;
 
-    /**
-     * After so many requests for documents that lie close together, a scan serves the next ones.
-     */
+    /** The number of requests for nearby documents after which a scan replaces single reads. */
     private static final int DENSE_REQUESTS_MIN = 8;
 
     private final Database database;

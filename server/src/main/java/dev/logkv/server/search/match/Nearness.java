@@ -32,7 +32,7 @@ final class Nearness {
     private static final Comparator<Neighbor> ORDER =
             Comparator.comparingDouble(Neighbor::distance).thenComparingLong(Neighbor::number);
 
-    /** Reading one vector costs about as much as estimating so many from their codes. */
+    /** The number of estimates from codes that cost as much as reading one vector. */
     private static final int CODES_PER_VECTOR = 48;
 
     /** The estimated heap size of a neighbor in a list or a map. */
@@ -188,7 +188,7 @@ final class Nearness {
         private final Top<Neighbor> measured;
         private final List<Neighbor> lowerBounds = new ArrayList<>();
 
-        /** A distance that the nearest documents do not exceed. */
+        /** An upper bound for the distance of the last result. Farther documents are skipped. */
         private double limit = Double.POSITIVE_INFINITY;
 
         Candidates(int count) {

@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The position in the text of a query or an expression, and the tokens that both have. */
+/** Reads the tokens of a query or an expression, and keeps the position in its text. */
 public final class Scanner {
     /** What {@link #peek} returns at the end. */
     public static final int END = -1;
