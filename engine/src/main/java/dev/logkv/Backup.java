@@ -3,7 +3,9 @@ package dev.logkv;
 import dev.logkv.engine.backup.BackupAccess;
 import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
+import dev.logkv.engine.serving.Upkeep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,14 +61,17 @@ public final class Backup {
      * @param directory the repository's directory, which {@link #create} creates if necessary
      */
     public static Backup in(Path directory) {
-        return new Backup(
-                BackupRepository.real(directory), ProgressListener.NONE, RestorePoint.ANY_LINE);
+        return in(new RepositorySite.Local(directory));
     }
 
     /** Returns a handle to the repository in an object store. Nothing is read or created yet. */
     public static Backup in(BackupStorage storage) {
+        return in(new RepositorySite.Remote(storage));
+    }
+
+    private static Backup in(RepositorySite site) {
         return new Backup(
-                BackupRepository.real(storage), ProgressListener.NONE, RestorePoint.ANY_LINE);
+                BackupRepository.real(site), ProgressListener.NONE, RestorePoint.ANY_LINE);
     }
 
     /**
@@ -272,7 +277,7 @@ public final class Backup {
      * @throws IllegalArgumentException if there is no store
      */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        return repository.start(store, policy);
+        return repository.start(store, policy, new Upkeep());
     }
 
     /**

@@ -127,6 +127,20 @@ class ClusterRestoreTest {
     }
 
     @Test
+    void twoClustersThatWroteToDifferentShards_failTheVerificationAndTheRestore() {
+        backUp(1, 0, 0, 8_191);
+        backUp(1, 1, 8_192, 16_383);
+        backUp(root.resolve("successor"), 2, 0, 0, 8_191);
+        backUp(1, 1, 8_192, 16_383);
+
+        Cli.Result verified = Cli.run("backups", root.resolve("backups"), "--verify");
+
+        assertThat(verified.exitCode()).isEqualTo(2);
+        assertThat(verified.err()).contains("have diverged", "--adopt");
+        assertThat(restore("target").err()).contains("have diverged");
+    }
+
+    @Test
     void missingOrMisplacedShard_failsVerification_andNoOldSplitStandsIn() throws IOException {
         try (LogKV db = LogKV.open(root.resolve("store0"))) {
             db.bucket("cluster.state")

@@ -155,7 +155,7 @@ public final class ReplicaStore implements AutoCloseable {
                 throw new UnusableException(
                         "the store does not belong to this shard of this cluster");
             }
-            if (sequence(store) > stored.sequenceMax()) {
+            if (ReplicaUpkeep.sequence(store) > stored.sequenceMax()) {
                 throw new UnusableException("the store was written by another program");
             }
             // Read the configuration and the placement to detect corruption now, rather than later
@@ -529,7 +529,7 @@ public final class ReplicaStore implements AutoCloseable {
             int spareSequences,
             List<Effects.Changes> reported,
             Consumer<Batch> changes) {
-        long sequence = sequence(store);
+        long sequence = ReplicaUpkeep.sequence(store);
         writeSequence = sequence;
         Replica.Observer current = observer;
         if (current != null) {
@@ -576,12 +576,6 @@ public final class ReplicaStore implements AutoCloseable {
                         .logClock(() -> Instant.ofEpochMilli(clocks.logMillis.get()))
                         .stallTimeout(STALL_TIMEOUT)
                         .build());
-    }
-
-    private static long sequence(LogKV store) {
-        try (Snapshot snapshot = store.snapshot()) {
-            return snapshot.sequence();
-        }
     }
 
     private static byte @Nullable [] read(LogKV store, byte[] key) {

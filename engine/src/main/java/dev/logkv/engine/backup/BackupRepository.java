@@ -1,27 +1,28 @@
 package dev.logkv.engine.backup;
 
+import static dev.logkv.engine.backup.writer.RetentionRule.KEEP_ALL;
+
 import dev.logkv.Backup;
 import dev.logkv.BackupCipher;
-import dev.logkv.BackupStorage;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.BackgroundBackup;
 import dev.logkv.engine.backup.continuous.BackupFollower;
 import dev.logkv.engine.backup.continuous.FullRepository;
+import dev.logkv.engine.backup.continuous.Step;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.Roster;
-import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.ClusterChoice;
 import dev.logkv.engine.backup.repository.ForwardingStorage;
 import dev.logkv.engine.backup.repository.LogHold;
 import dev.logkv.engine.backup.repository.ObjectStore;
-import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.backup.repository.Waiting;
 import dev.logkv.engine.backup.restore.RepositoryCheck;
@@ -47,11 +48,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Backs the public {@link Backup} class: the operations on one backup repository. File I/O runs on
@@ -65,7 +67,6 @@ public final class BackupRepository {
     private static final String FOLLOW = "follow a store in";
     private static final String LIST = "list the backups in";
 
-    private final InstantSource clock;
     private final RepositoryPaths places;
     private final Restorer restorer;
 
@@ -78,29 +79,18 @@ public final class BackupRepository {
     public BackupRepository(
             FileSystem fileSystem, Scheduler scheduler, InstantSource clock, RepositorySite site) {
 
-        this(
-                clock,
-                new RepositoryPaths(fileSystem, scheduler, site, null, false, null),
-                new Restorer(clock));
+        var paths = new RepositoryPaths(fileSystem, scheduler, site, null, false, null);
+        this(paths, new Restorer(clock));
     }
 
-    private BackupRepository(InstantSource clock, RepositoryPaths places, Restorer restorer) {
-        this.clock = clock;
+    private BackupRepository(RepositoryPaths places, Restorer restorer) {
+
         this.places = places;
         this.restorer = restorer;
     }
 
-    /** Returns a repository on the real file system. */
-    public static BackupRepository real(Path path) {
-        return real(new RepositorySite.Local(path));
-    }
-
-    /** Returns a repository in an object store, for stores on the real file system. */
-    public static BackupRepository real(BackupStorage storage) {
-        return real(new RepositorySite.Remote(storage));
-    }
-
-    private static BackupRepository real(RepositorySite site) {
+    /** Returns a repository for stores on the real file system. */
+    public static BackupRepository real(RepositorySite site) {
         var scheduler = new ThreadScheduler("logkv-backup-");
         return new BackupRepository(new DiskFileSystem(), scheduler, InstantSource.system(), site);
     }
@@ -133,7 +123,7 @@ public final class BackupRepository {
 
     /** See {@link Backup#allowingLoss}. */
     public BackupRepository allowingLoss(Duration most, Consumer<String> warnings) {
-        return new BackupRepository(clock, places, restorer.allowingLoss(most, warnings));
+        return new BackupRepository(places, restorer.allowingLoss(most, warnings));
     }
 
     /** See {@link dev.logkv.engine.tool.ServerBackups#leader}. */
@@ -143,18 +133,13 @@ public final class BackupRepository {
 
     /** See {@link dev.logkv.engine.tool.ServerBackups#isFounderKept}. */
     public boolean isFounderKept() {
-        Head first = inspect((from, ignored) -> from.shard(0).head());
-        return first.leader().isPresent()
-                && first.roster().members().size() == 1
-                && first.founder().isPresent();
+        return inspect((from, _) -> from.shard(0).head()).hasOnlyFounder();
     }
 
     /** See {@link dev.logkv.engine.tool.ServerBackups#ofOneCluster}. */
     public BackupRepository ofOneCluster(int line) {
-        return new BackupRepository(
-                clock,
-                places,
-                restorer.choosing(inspect((from, ignored) -> ClusterChoice.of(from, line))));
+        ClusterChoice choice = inspect((from, _) -> ClusterChoice.of(from, line));
+        return new BackupRepository(places, restorer.choosing(choice));
     }
 
     /** See {@link dev.logkv.engine.tool.ServerBackups#settle}. */
@@ -162,14 +147,9 @@ public final class BackupRepository {
         for (int shard : shards()) {
             RepositoryPaths of = places.shard(shard);
             if (inspect((_, _) -> of.head()).roster().member(cluster).isPresent()) {
-                outwait(
-                        "adopt",
-                        ProgressListener.NONE,
-                        ignored -> {
-                            of.amend(roster ->
-                                    roster.member(cluster).map(roster::settledFor).orElse(roster));
-                            return shard;
-                        });
+                UnaryOperator<Roster> change =
+                        roster -> roster.member(cluster).map(roster::settledFor).orElse(roster);
+                outwait("adopt", ProgressListener.NONE, action(() -> of.amend(change)));
             } else if (shard == 0) {
                 throw new IllegalArgumentException(
                         location()
@@ -179,7 +159,7 @@ public final class BackupRepository {
     }
 
     private BackupRepository with(RepositoryPaths others) {
-        return new BackupRepository(clock, others, restorer);
+        return new BackupRepository(others, restorer);
     }
 
     /** See {@link Backup#location}. */
@@ -230,10 +210,6 @@ public final class BackupRepository {
     }
 
     /** See {@link Backup#start}. */
-    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        return start(store, policy, new Upkeep());
-    }
-
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy, Upkeep upkeep) {
         BackgroundBackup backup = unstarted(store, policy, upkeep);
         places.scheduler().detach("continuous", backup::run);
@@ -246,12 +222,7 @@ public final class BackupRepository {
 
     /** Returns a continuous backup whose cycles the caller runs. */
     public BackgroundBackup unstarted(Path store, ContinuousBackup.Policy policy, Upkeep upkeep) {
-        return call(
-                FOLLOW,
-                ignored -> {
-                    places.checkSource(store);
-                    return new BackgroundBackup(places, clock, store, policy, upkeep);
-                });
+        return call(FOLLOW, _ -> new BackgroundBackup(source(store).checked(), policy, upkeep));
     }
 
     /** See {@link Backup#create}. */
@@ -259,32 +230,25 @@ public final class BackupRepository {
         List<String> warnings = new ArrayList<>();
         Takeover takeover = takeover(store, Takeover.Mode.ONCE);
         Backup.Created made =
-                outwait(
-                        "make a backup in",
-                        listener,
-                        told -> createLocked(store, takeover, warnings, told));
-        Optional.ofNullable(takeover.dispute()).ifPresent(warnings::add);
+                outwait("make a backup in", listener, told -> create(takeover, warnings, told));
+        Optional.ofNullable(takeover.dispute()).ifPresent(dispute -> warnings.add(dispute.text()));
         log(warnings);
         return made;
     }
 
+    private Source source(Path store) {
+        return new Source(places, restorer.clock(), store);
+    }
+
     private Takeover takeover(Path store, Takeover.Mode mode) {
-        return new Takeover(places, clock, store, mode, Roster.NO_PERIOD, new Upkeep());
+        return new Takeover(source(store), mode, Roster.NO_PERIOD, new Upkeep());
     }
 
     /** See {@link Backup#keepLog}. */
     public void keepLog(Path store, long bytes) {
-        call(
-                "keep the log for",
-                ignored -> {
-                    places.checkSource(store);
-                    if (bytes > 0) {
-                        places.hold(store).begin(bytes, clock.millis());
-                    } else {
-                        places.hold(store).end();
-                    }
-                    return store;
-                });
+        String name = "keep the log for";
+        LogHold hold = call(name, _ -> source(store).checked().hold());
+        call(name, action(bytes > 0 ? () -> hold.begin(bytes) : hold::end));
     }
 
     /** See {@link Backup#follow}. */
@@ -296,65 +260,53 @@ public final class BackupRepository {
             ProgressListener listener) {
         checkKeep(keep);
         Takeover takeover = takeover(store, Takeover.Mode.FOLLOW);
-        for (String told = null; ; pause(Waiting.POLL_MILLIS)) {
+        for (boolean isTold = false; ; pause(Waiting.POLL_MILLIS)) {
             BackupFollower follower =
-                    outwait(FOLLOW, listener, ignored -> follower(store, takeover, every, keep));
+                    outwait(FOLLOW, listener, _ -> follower(takeover, every, keep));
             try {
-                if (takeover.dispute() != null && told == null) {
-                    follower.warnings().add(takeover.dispute());
+                Takeover.Dispute dispute = takeover.dispute();
+                if (dispute != null && !isTold) {
+                    follower.objects().warnings.add(dispute.text());
                 }
-                told = takeover.dispute();
-                if (!followUntilTurnEnds(follower, shouldContinue, listener)) {
+                isTold = dispute != null;
+                if (!runTurn(follower, shouldContinue, listener)) {
                     return;
                 }
             } catch (LogKVException.Locked fenced) {
-                if (!call(FOLLOW, ignored -> takeover.hasRival())) {
+                if (!call(FOLLOW, _ -> takeover.hasRival())) {
                     throw fenced;
                 }
             } finally {
-                call(
-                        FOLLOW,
-                        ignored -> {
-                            follower.close();
-                            return store;
-                        });
+                call(FOLLOW, action(follower::close));
             }
         }
     }
 
     /** Runs cycles until another writer needs the repository, or returns false at the end. */
-    private boolean followUntilTurnEnds(
+    private boolean runTurn(
             BackupFollower follower,
-            Predicate<? super Backup.Created> shouldContinue,
+            Predicate<? super Backup.Created> goesOn,
             ProgressListener listener) {
-        while (true) {
-            boolean mustYield =
-                    places.call(
-                            FOLLOW,
-                            listener,
-                            told -> {
-                                follower.cycle(told);
-                                return follower.mustYield();
-                            });
-            log(follower.warnings());
-            if (!shouldContinue.test(follower.created())) {
-                if (places.site() instanceof RepositorySite.Remote) {
-                    // Commit the current time as restorable. While the store is idle, cycles
-                    // only rarely record their time in an object store.
-                    places.call(
-                            FOLLOW,
-                            listener,
-                            ignored -> {
-                                follower.copyLast();
-                                return follower;
-                            });
-                }
-                return false;
-            } else if (mustYield) {
-                return true;
+        for (; ; pause(CYCLE_MILLIS)) {
+            boolean mustYield = places.call(FOLLOW, listener, follower::cycle);
+            log(follower.objects().warnings);
+            boolean isOver = !goesOn.test(follower.created());
+            if (isOver && directory().isEmpty()) {
+                // An idle store's cycles only rarely record their time in an object store.
+                places.call(FOLLOW, listener, action(follower::copyLast));
             }
-            pause(CYCLE_MILLIS);
+            if (isOver || mustYield) {
+                return !isOver;
+            }
         }
+    }
+
+    /** Adapts work that has no result. */
+    private static RepositoryPaths.Work<Boolean> action(Repository.Commit work) {
+        return _ -> {
+            work.run();
+            return true;
+        };
     }
 
     private void pause(long millis) {
@@ -376,24 +328,23 @@ public final class BackupRepository {
         }
     }
 
-    private BackupFollower follower(Path store, Takeover takeover, Duration every, int keep)
+    private static BackupFollower follower(Takeover takeover, Duration every, int keep)
             throws IOException {
-        places.checkSource(store);
-        Repository repository = takeover.open(ignored -> {});
+        long heldBytes = Math.max(takeover.source().checked().hold().bytes(), Hold.BYTES_MAX);
+        var schedule = new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS);
+        Repository repository = takeover.open(_ -> {});
         try {
-            long heldBytes = Math.max(places.hold(store).bytes(), Hold.BYTES_MAX);
+            Head.Claim claim = takeover.prepare(repository);
             var follower =
                     new BackupFollower(
-                            places,
-                            clock,
-                            store,
                             repository,
-                            takeover.prepare(repository),
-                            new BackupFollower.Schedule(every, keep, null, heldBytes, CYCLE_MILLIS),
-                            new FullRepository(places, store),
-                            () -> BackupFollower.Order.RUN);
+                            claim,
+                            schedule,
+                            new FullRepository(),
+                            () -> Step.Stop.NONE);
             if (takeover.dispute() != null) {
-                follower.resumeTurn();
+                follower.skipAudit();
+                follower.resume();
             }
             return follower;
         } catch (Throwable failure) {
@@ -402,68 +353,46 @@ public final class BackupRepository {
         }
     }
 
-    private Backup.Created createLocked(
-            Path store, Takeover takeover, List<String> warnings, ProgressListener listener)
+    private Backup.Created create(
+            Takeover takeover, List<String> warnings, ProgressListener listener)
             throws IOException {
-        long began = System.nanoTime();
-        places.checkSource(store);
+
+        Source source = takeover.source().checked();
         // Lock before reading the store, so that no existing backup can be newer than this one.
         try (Repository repository = takeover.open(ignored -> {})) {
             Head.Claim claim = takeover.prepare(repository);
             BackupWriter.Written written = null;
             for (boolean isFirst = true; written == null; isFirst = false) {
                 try {
-                    written = write(store, repository, claim, listener);
+                    written = BackupWriter.backUp(repository, claim, listener);
                 } catch (IOException e) {
                     if (!ObjectStore.isFull(e)) {
                         throw e;
-                    } else if (!isFirst || !deleteGarbage(store, repository)) {
+                    }
+                    // Delete what failed backups have left of files that are gone.
+                    if (!isFirst
+                            || Sweep.makeRoom(repository, KEEP_ALL, source.files()).bytes() == 0) {
                         BackupWriter.cleanUp(repository, e);
                         throw Sweep.stillFull(repository, e, 1);
                     }
                 }
             }
-            long now = clock.millis();
+
             Sweep.unneeded(repository);
             warnings.addAll(repository.objects().warnings);
-            release(places.hold(store), written.backup(), now);
-            Duration took = Duration.ofNanos(System.nanoTime() - began);
-            return Reports.created(
-                    written.backup(), written.newBytes(), written.sharedBytes(), took);
-        }
-    }
-
-    private BackupWriter.Written write(
-            Path store, Repository repository, Head.Claim claim, ProgressListener listener)
-            throws IOException {
-        repository.claim(claim);
-        if (repository.isSlowToList()) {
-            // List the objects anyway. Unlike in a continuous backup, no later backup would
-            // upload missing objects again.
-            repository.objects().refresh(ProgressCounter.none());
-        }
-        var request =
-                new BackupWriter.Request(clock.millis(), false, OptionalLong.empty(), false, true);
-        return BackupWriter.backUp(places, store, repository, request, listener);
-    }
-
-    /** Deletes what failed backups have left of files that are gone, and returns whether it did. */
-    private boolean deleteGarbage(Path store, Repository repository) throws IOException {
-        return Sweep.makeRoom(repository, RetentionRule.KEEP_ALL, places.files(store)).bytes() > 0;
-    }
-
-    private static void release(LogHold hold, StoredBackup made, long nowMillis) {
-        try {
-            hold.release(made, nowMillis);
-        } catch (IOException e) {
-            // the backup succeeded; a store that is not writable just retains its log longer
+            try {
+                source.hold().release(written.backup());
+            } catch (IOException e) {
+                // the backup succeeded; a store that is not writable just retains its log longer
+            }
+            return written.created();
         }
     }
 
     /** See {@link Backup#list}. */
     public Backup.Listing list() {
         return inspect((from, ignored) -> {
-            try (Repository repository = from.open()) {
+            try (Repository repository = from.open(false)) {
                 return Reports.listing(repository.contents());
             }
         });
@@ -471,47 +400,44 @@ public final class BackupRepository {
 
     /** See {@link Backup#verify}. */
     public Backup.Verified verify(ProgressListener listener) {
-        return restorer.read(
-                places,
-                "verify the backups in",
-                listener,
-                (from, told) -> {
-                    try (Repository repository = from.open()) {
-                        Backup.Verified verified =
-                                RepositoryCheck.run(repository, clock.millis(), told);
-                        if (!verified.isSound() || !verified.sound().isEmpty()) {
-                            return verified;
-                        }
-                    }
-                    // Every backup that was read has since been pruned. Only this second pass
-                    // blocks pruning; otherwise regular verification could block it forever.
-                    try (Repository repository = from.openShared()) {
-                        return RepositoryCheck.run(repository, clock.millis(), told);
-                    }
-                });
+        return restorer.read(places, "verify the backups in", listener, this::verify);
+    }
+
+    private Backup.Verified verify(RepositoryPaths from, ProgressListener told) throws IOException {
+        try (Repository repository = from.open(false)) {
+            Backup.Verified verified =
+                    RepositoryCheck.run(repository, restorer.clock().millis(), told);
+            if (!verified.isSound() || !verified.sound().isEmpty()) {
+                return verified;
+            }
+        }
+        // Every backup that was read has since been pruned. Only this second pass
+        // blocks pruning; otherwise regular verification could block it forever.
+        try (Repository repository = from.open(true)) {
+            return RepositoryCheck.run(repository, restorer.clock().millis(), told);
+        }
     }
 
     /** See {@link Backup#prune}. */
     public Backup.Pruned prune(int keep) {
         checkKeep(keep);
-        return call(
-                "delete backups in",
-                ignored -> {
-                    places.open().close();
-                    try (Repository repository = places.openLocked()) {
-                        boolean isClaimed = repository.tryClaimToPrune();
-                        Backup.Pruned pruned =
-                                Sweep.prune(repository, new RetentionRule.ByCount(keep));
-                        if (!isClaimed && repository.tryClaimToPrune()) {
-                            Sweep.unneeded(repository); // commits what the prune has done
-                        }
-                        String problem = repository.objects().deletionProblem();
-                        if (problem != null) {
-                            throw new IOException(problem);
-                        }
-                        return pruned;
-                    }
-                });
+        return call("delete backups in", _ -> prune(new RetentionRule.ByCount(keep)));
+    }
+
+    private Backup.Pruned prune(RetentionRule rule) throws IOException {
+        places.open(false).close();
+        try (Repository repository = places.openLocked(_ -> {})) {
+            boolean isClaimed = repository.tryClaimToPrune();
+            Backup.Pruned pruned = Sweep.makeRoom(repository, rule, Set.of());
+            if (!isClaimed && repository.tryClaimToPrune()) {
+                Sweep.unneeded(repository); // commits what the prune has done
+            }
+            String problem = repository.objects().deletionProblem();
+            if (problem != null) {
+                throw new IOException(problem);
+            }
+            return pruned;
+        }
     }
 
     private static void checkKeep(int keep) {

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public final class Upkeep {
-    /** The sequence number before the first write that was noted, or -1. */
+    /** The store's sequence number before the first write of upkeep, or -1 if there was none. */
     private long first = -1;
 
     // All writes after the first of these sequence numbers, up to the second, were upkeep.
@@ -47,7 +47,8 @@ public final class Upkeep {
         return lastOfClients(sequence) > first;
     }
 
-    private static long sequence(LogKV store) {
+    /** Returns the sequence number of a store's last write. */
+    public static long sequence(LogKV store) {
         try (Snapshot snapshot = store.snapshot()) {
             return snapshot.sequence();
         }

@@ -15,6 +15,11 @@ public final class ReplicaUpkeep {
         upkeep.write(store, write);
     }
 
+    /** See {@link Upkeep#sequence}. */
+    public static long sequence(LogKV store) {
+        return Upkeep.sequence(store);
+    }
+
     public Upkeep forBackup() {
         return upkeep;
     }

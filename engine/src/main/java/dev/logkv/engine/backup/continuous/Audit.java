@@ -1,7 +1,6 @@
 package dev.logkv.engine.backup.continuous;
 
 import dev.logkv.engine.backup.repository.ObjectStore;
-import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import java.io.IOException;
 import java.util.Optional;
@@ -20,18 +19,16 @@ final class Audit {
 
     private final Repository repository;
     private final ObjectStore objects;
-    private final String location;
 
-    /** The number of lost heads at the last audit. It starts at -1, so that an audit is due. */
+    /** The number of lost heads at the last audit, or -1 to make an audit due. */
     private int auditedLosses = -1;
 
     private boolean lacksObjects;
     private volatile @Nullable String olderLoss;
 
-    Audit(Repository repository, String location) {
+    Audit(Repository repository) {
         this.repository = repository;
         this.objects = repository.objects();
-        this.location = location;
     }
 
     /**
@@ -73,6 +70,7 @@ final class Audit {
      * @param expiresByAge whether unreadable backups stay until their retention period has passed
      */
     void run(boolean expiresByAge) throws IOException {
+        String location = objects.storage().location();
         long chunks = repository.chunks();
         if (chunks * HEAP_BYTES_PER_CHUNK > Runtime.getRuntime().maxMemory() / 2) {
             objects.warnings.add(
@@ -89,7 +87,7 @@ final class Audit {
                                     damaged.lastEntry().getValue().getMessage()));
         }
         if (objects.isLocal()) {
-            objects.refresh(ProgressCounter.none());
+            objects.refresh();
         }
         auditedLosses = repository.catalog().chain().losses();
         long missing = repository.countMissing();

@@ -3,12 +3,15 @@ package dev.logkv.engine.backup.continuous;
 import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
-import dev.logkv.engine.backup.continuous.BackupFollower.Order;
+import dev.logkv.engine.backup.continuous.BackupFollower.Schedule;
+import dev.logkv.engine.backup.continuous.Step.Stop;
 import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.backup.repository.Inheritance;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.backup.repository.Waiting;
 import dev.logkv.engine.base.fs.Cleanup;
@@ -19,9 +22,7 @@ import dev.logkv.engine.serving.Upkeep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -69,8 +70,8 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     private final RepositoryPaths places;
     private final Scheduler scheduler;
-    private final InstantSource clock;
-    private final Path store;
+
+    private final Source source;
     private final Policy policy;
 
     private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
@@ -103,7 +104,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** The time up to which a replica had all writes when it first caught up with its leader. */
     private @Nullable Long caughtUpMillis;
 
-    private final FullRepository whenFull;
+    private final FullRepository whenFull = new FullRepository();
 
     /**
      * The resource that {@link #closeUnclosed} must close: a repository that no follower owns yet,
@@ -122,6 +123,9 @@ public final class BackgroundBackup implements ContinuousBackup {
     /** When a store that awaits writes reads the repository again, by the scheduler's clock. */
     private long idleEndMillis = Long.MIN_VALUE;
 
+    /** The store's standing in the dispute that {@link #problem} describes, or null. */
+    private @Nullable Standing toldStanding;
+
     private boolean hasTried;
 
     /** Whether the store's hold was a marker, and the backup has not begun yet. */
@@ -130,23 +134,16 @@ public final class BackgroundBackup implements ContinuousBackup {
     private boolean mustResume;
     private long pauseMillis;
 
-    public BackgroundBackup(
-            RepositoryPaths places, InstantSource clock, Path store, Policy policy, Upkeep upkeep) {
-        this.places = places;
+    public BackgroundBackup(Source source, Policy policy, Upkeep upkeep) {
+        this.source = source;
+        this.places = source.places();
         this.scheduler = places.scheduler();
-        this.clock = clock;
-        this.store = store;
+
         this.policy = policy;
-        this.standby = new Standby(places, clock, store, policy.interval());
+        this.standby = new Standby(source, policy.interval());
         this.takeover =
                 new Takeover(
-                        places,
-                        clock,
-                        store,
-                        Takeover.Mode.CONTINUOUS,
-                        policy.retention().toMillis(),
-                        upkeep);
-        this.whenFull = new FullRepository(places, store);
+                        source, Takeover.Mode.CONTINUOUS, policy.retention().toMillis(), upkeep);
         this.isStandingBy = places.role() != null;
     }
 
@@ -202,8 +199,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
         if (awaited == Waiting.For.TURN || awaited == Waiting.For.SILENCE) {
             closeProblem =
-                    "the backup to %s was still waiting, and lacks the writes of this run. Keep the store until its next run"
-                            .formatted(places.site().text());
+                    about(
+                            "was still waiting, and lacks the writes of this run. Keep the store until its next run");
             SystemLog.logNow(Level.WARNING, closeProblem);
         }
         closeFollower();
@@ -222,20 +219,23 @@ public final class BackgroundBackup implements ContinuousBackup {
             }
             closeUnclosed();
             if (!isLast && began < idleEndMillis && !takeover.hasNewWrites()) {
-                earlierReach = new BackupFollower.Reach(takeover.sequence(), clock.millis());
+                earlierReach = new BackupFollower.Reach(takeover.sequence(), source.millis());
                 return Waiting.POLL_MILLIS;
             }
             idleEndMillis = Long.MIN_VALUE;
-            BackupFollower current = isPaused(isLast) ? null : copy();
-            pauseMillis = 0;
-            if (current == null) {
+            if (isPaused(isLast)) {
+                pauseMillis = 0;
                 problem = isStandingBy ? null : problem;
                 return PAUSE_MILLIS_MIN;
             }
+            BackupFollower present = follower;
+            BackupFollower current = present == null ? begin() : present;
+            boolean mustYield = copy(current);
+            pauseMillis = 0;
             if (!isAbandoned && !current.hasFailedBase()) {
                 succeed();
             }
-            if (current.mustYield()) {
+            if (mustYield) {
                 hasYielded = true;
                 closeFollower();
                 return Math.max(Waiting.POLL_MILLIS, policy.interval().toMillis());
@@ -246,7 +246,7 @@ public final class BackgroundBackup implements ContinuousBackup {
         } catch (Waiting waiting) {
             awaited = waiting.event;
             if (awaited == Waiting.For.WRITES) {
-                earlierReach = new BackupFollower.Reach(takeover.sequence(), clock.millis());
+                earlierReach = new BackupFollower.Reach(takeover.sequence(), source.millis());
                 idleEndMillis = began + IDLE_MILLIS;
                 succeed();
             } else if (awaited == Waiting.For.FIRST_SHARD
@@ -280,19 +280,15 @@ public final class BackgroundBackup implements ContinuousBackup {
 
     /** Notes that the repository has the store's writes. Only a dispute is then a problem. */
     private void succeed() {
-        String dispute = takeover.dispute();
-        // The text has the times of the last writes, so log it only when its kind changes.
-        boolean isInDispute =
-                dispute != null
-                        && problem != null
-                        && problem.contains(dispute.substring(0, dispute.indexOf(',')));
+        Takeover.Dispute dispute = takeover.dispute();
         if (dispute != null) {
-            tell(
-                    "the backup to %s needs attention: %s".formatted(places.site().text(), dispute),
-                    !isInDispute);
+            // The text has the times of the last writes, so log it only when the standing changes.
+            tell("needs attention: " + dispute.text(), dispute.standing() != toldStanding);
+            toldStanding = dispute.standing();
         } else if (problem != null) {
             problem = null;
-            SystemLog.logNow(Level.INFO, "the backup to " + places.site().text() + " works again");
+            toldStanding = null;
+            SystemLog.logNow(Level.INFO, about("works again"));
         }
     }
 
@@ -311,7 +307,7 @@ public final class BackgroundBackup implements ContinuousBackup {
                         "the replica is behind its leader, so its backup may lack the latest writes";
             }
 
-            if (current != null && current.isLocal()) {
+            if (current != null && current.objects().isLocal()) {
                 closeFollower(); // Unlocks the directory for the replica that takes over.
             }
             if (isStandingBy && !isLast) {
@@ -329,17 +325,17 @@ public final class BackgroundBackup implements ContinuousBackup {
         return isStandingBy;
     }
 
-    private BackupFollower copy() throws IOException {
-        BackupFollower present = follower;
-        BackupFollower current = present == null ? begin() : present;
+    /** Runs a cycle of the follower, and returns whether another writer needs a turn. */
+    private boolean copy(BackupFollower current) throws IOException {
+        boolean mustYield;
         try {
             if (mustResume) {
                 current.resume();
                 mustResume = false;
             }
-            current.cycle(ProgressListener.NONE);
+            mustYield = current.cycle(ProgressListener.NONE);
         } finally {
-            for (String warning; (warning = current.warnings().poll()) != null; ) {
+            for (String warning; (warning = current.objects().warnings.poll()) != null; ) {
                 SystemLog.logNow(Level.WARNING, warning);
             }
         }
@@ -347,7 +343,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             throw new LogKVException.Io(
                     "the newest backup lacks objects, which are being uploaded again", null);
         }
-        return current;
+        return mustYield;
     }
 
     /**
@@ -356,7 +352,7 @@ public final class BackgroundBackup implements ContinuousBackup {
      */
     private BackupFollower begin() throws IOException {
         if (!hasTried) {
-            wasMarker = places.hold(store).activate(clock.millis());
+            wasMarker = source.hold().activate();
             hasTried = true;
         }
         try {
@@ -374,7 +370,7 @@ public final class BackgroundBackup implements ContinuousBackup {
     private void restoreMarker() {
         try {
             if (wasMarker) {
-                places.hold(store).suspend(clock.millis());
+                source.hold().mark(source.hold().bytes());
             }
         } catch (IOException | LogKVException e) {
             report(e);
@@ -401,26 +397,13 @@ public final class BackgroundBackup implements ContinuousBackup {
             if (isAbandoned) {
                 throw new CancellationException();
             }
+            long generation = inherited == null ? 0 : inherited.generation();
+            Head.Claim first = found -> claim.apply(found).inGeneration(generation);
             var begun =
                     new BackupFollower(
-                            places,
-                            clock,
-                            store,
-                            repository,
-                            found ->
-                                    claim.apply(found)
-                                            .inGeneration(
-                                                    inherited == null ? 0 : inherited.generation()),
-                            new BackupFollower.Schedule(
-                                    policy.every(),
-                                    0,
-                                    policy.retention(),
-                                    policy.logBytesMax(),
-                                    policy.interval().toMillis()),
-                            whenFull,
-                            this::order);
+                            repository, first, Schedule.of(policy), whenFull, this::order);
             if (hasYielded) {
-                begun.audit().skip();
+                begun.skipAudit();
             } else if (caughtUpMillis != null) {
                 begun.fork(caughtUpMillis);
                 SystemLog.logNow(
@@ -439,8 +422,8 @@ public final class BackgroundBackup implements ContinuousBackup {
         }
     }
 
-    private Order order() {
-        return isAbandoned ? Order.ABANDON : stopping.isDone() ? Order.STOP : Order.RUN;
+    private Stop order() {
+        return isAbandoned ? Stop.EXPIRED : stopping.isDone() ? Stop.PENDING : Stop.NONE;
     }
 
     private void report(Throwable failure) {
@@ -458,21 +441,22 @@ public final class BackgroundBackup implements ContinuousBackup {
                 cause instanceof IOException
                         || cause instanceof LogKVException
                         || cause instanceof IllegalArgumentException;
-        String text =
-                "the backup to %s is %s: %s"
-                        .formatted(
-                                places.site().text(),
-                                cause instanceof Waiting ? "waiting" : "failing",
-                                isExpected ? cause.getMessage() : cause);
+        String state = cause instanceof Waiting ? "is waiting: " : "is failing: ";
         // A former leader expects its successor to take over.
         boolean isHandover =
                 places.role() != null
                         && stopping.isDone()
                         && cause instanceof LogKVException.Locked;
-        tell(text, !isHandover);
+        tell(state + (isExpected ? cause.getMessage() : cause), !isHandover);
+        toldStanding = null;
     }
 
-    private void tell(String text, boolean isLogged) {
+    private String about(String state) {
+        return "the backup to " + places.site().text() + " " + state;
+    }
+
+    private void tell(String state, boolean isLogged) {
+        String text = about(state);
         if (isLogged && !text.equals(problem)) {
             SystemLog.logNow(Level.WARNING, text);
         }
@@ -486,7 +470,7 @@ public final class BackgroundBackup implements ContinuousBackup {
             earlierReach = reach(current);
             follower = null;
             unclosed = current;
-            earlierBytes.addAndGet(current.writtenBytes());
+            earlierBytes.addAndGet(current.objects().writtenBytes());
         }
         closeUnclosed();
     }
@@ -520,9 +504,9 @@ public final class BackgroundBackup implements ContinuousBackup {
         long sinceMillis = reach == null ? standby.reachedMillis() : reach.millis();
         return new Status(
                 reach != null || isProtected,
-                Duration.ofMillis(isProtected ? 0 : Math.max(0, clock.millis() - sinceMillis)),
+                Duration.ofMillis(isProtected ? 0 : Math.max(0, source.millis() - sinceMillis)),
                 reach == null ? 0 : reach.sequence(),
-                earlierBytes.get() + (current == null ? 0 : current.writtenBytes()),
+                earlierBytes.get() + (current == null ? 0 : current.objects().writtenBytes()),
                 failures.get(),
                 Optional.ofNullable(unreported)
                         .map(Throwable::toString)
@@ -538,13 +522,13 @@ public final class BackgroundBackup implements ContinuousBackup {
         if (!isAbandoned && !scheduler.await(stopped, CLOSE_MILLIS)) {
             isAbandoned = true;
             BackupFollower current = follower;
-            String text = "the backup to " + places.site().text();
-            if (current != null && current.isCovered()) {
-                text += " has all writes, but did not finish its scheduled backup in time";
-            } else {
-                text += " did not finish in time, and lacks the latest writes";
-                closeProblem = text;
-            }
+            boolean isCovered = current != null && current.isCovered();
+            String text =
+                    about(
+                            isCovered
+                                    ? "has all writes, but did not finish its scheduled backup in time"
+                                    : "did not finish in time, and lacks the latest writes");
+            closeProblem = isCovered ? closeProblem : text;
             SystemLog.logNow(
                     Level.WARNING,
                     text

@@ -1,6 +1,7 @@
 package dev.logkv.engine.backup.continuous;
 
 import dev.logkv.Backup;
+import dev.logkv.ContinuousBackup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.continuous.FullRepository.Outcome;
@@ -12,7 +13,6 @@ import dev.logkv.engine.backup.continuous.Step.Stop;
 import dev.logkv.engine.backup.continuous.Step.Work;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Lineage;
-import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
@@ -22,22 +22,20 @@ import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.RepositoryPaths;
 import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.backup.writer.BackupWriter;
+import dev.logkv.engine.backup.writer.BackupWriter.Written;
 import dev.logkv.engine.backup.writer.LogTail;
 import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
-import dev.logkv.engine.backup.writer.UnchangedFiles;
 import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.store.checkpoint.StoredState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,15 +63,12 @@ public final class BackupFollower implements AutoCloseable {
             int keep,
             @Nullable Duration retention,
             long heldBytes,
-            long copyMillis) {}
-
-    /** What the follower's owner asks of it. */
-    public enum Order {
-        RUN,
-        /** Sync and copy the remaining writes, and finish a base only if it is owed. */
-        STOP,
-        /** Stop after the current step. */
-        ABANDON
+            long copyMillis) {
+        static Schedule of(ContinuousBackup.Policy policy) {
+            long copyMillis = policy.interval().toMillis();
+            return new Schedule(
+                    policy.every(), 0, policy.retention(), policy.logBytesMax(), copyMillis);
+        }
     }
 
     /**
@@ -81,7 +76,7 @@ public final class BackupFollower implements AutoCloseable {
      *
      * @param isLast whether its state was captured after the order to stop
      */
-    private record Base(BackupWriter writer, long beganNanos, boolean isLast) {}
+    private record Base(BackupWriter writer, boolean isLast) {}
 
     /**
      * How up to date the latest backup is.
@@ -90,13 +85,12 @@ public final class BackupFollower implements AutoCloseable {
      */
     record Reach(long sequence, long millis) {}
 
-    private final RepositoryPaths places;
-    private final InstantSource clock;
-    private final Path store;
+    private final Source source;
+
     private final Repository repository;
     private final LogHold hold;
     private final Schedule schedule;
-    private final Supplier<Order> orders;
+    private final Supplier<Stop> orders;
     private final BaseSchedule bases;
     private final Audit audit;
     private final FullRepository whenFull;
@@ -128,16 +122,12 @@ public final class BackupFollower implements AutoCloseable {
     private @Nullable LogTail tail;
 
     private volatile @Nullable Reach reach;
-    private @Nullable StoredBackup latest;
+    private @Nullable Written latest;
 
     /**
      * The backed-up files that are known to match the store's files, and need no new comparison.
      */
     private List<StoredFile> compared = List.of();
-
-    private long newBytes;
-    private long sharedBytes;
-    private Duration duration = Duration.ZERO;
 
     /** The number of the first log segment that the hold retains, as of its last update. */
     private long heldSegment;
@@ -158,50 +148,40 @@ public final class BackupFollower implements AutoCloseable {
      * Claims a repository for writing, and places a hold on the store's log.
      *
      * @param repository is closed with this object, but not if this throws
+     * @param orders tells whether the owner has asked for a stop, or has given up waiting for it
      */
     public BackupFollower(
-            RepositoryPaths places,
-            InstantSource clock,
-            Path store,
             Repository repository,
             Head.Claim claim,
             Schedule schedule,
             FullRepository whenFull,
-            Supplier<Order> orders)
+            Supplier<Stop> orders)
             throws IOException {
         this.whenFull = whenFull;
-        this.places = places;
-        this.clock = clock;
-        this.store = store;
+        this.source = repository.source();
         this.repository = repository;
-        this.hold = places.hold(store);
+        this.hold = source.hold();
         this.schedule = schedule;
         this.orders = orders;
         this.bases = new BaseSchedule(schedule.every);
-        this.audit = new Audit(repository, places.site().text());
-        IOException full = tryClaim(claim);
-        if (full != null && whenFull.reclaimForClaim(repository, rule())) {
-            full = tryClaim(claim);
-        }
-        if (full != null) {
-            throw stillFull(full);
-        }
-    }
-
-    /** Returns null, or the failure if there is no room. */
-    private @Nullable IOException tryClaim(Head.Claim claim) throws IOException {
-        try {
-            repository.claim(found -> {
-                Head next = claim.apply(found);
-                hold.begin(schedule.heldBytes, clock.millis()); // only in a store that is accepted
-                return next;
-            });
-            return null;
-        } catch (IOException e) {
-            if (!ObjectStore.isFull(e)) {
-                throw e;
+        this.audit = new Audit(repository);
+        Head.Claim holding =
+                found -> {
+                    Head next = claim.apply(found);
+                    hold.begin(schedule.heldBytes); // only in a store that is accepted
+                    return next;
+                };
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                repository.claim(holding);
+                return;
+            } catch (IOException e) {
+                if (!ObjectStore.isFull(e)) {
+                    throw e;
+                } else if (!isFirst || !whenFull.prune(repository, rule(), Set.of())) {
+                    throw stillFull(e);
+                }
             }
-            return e;
         }
     }
 
@@ -210,9 +190,10 @@ public final class BackupFollower implements AutoCloseable {
      * the base is retried.
      *
      * @param listener receives the progress of a base
+     * @return whether another writer needs a turn with the repository
      */
-    public void cycle(ProgressListener listener) throws IOException {
-        bases.limitWait(clock.millis());
+    public boolean cycle(ProgressListener listener) throws IOException {
+        bases.limitWait(source.millis());
         copyMillis = Long.MIN_VALUE;
         work = work == Work.FINISHED ? Work.NONE : work;
         thrown = null;
@@ -229,6 +210,7 @@ public final class BackupFollower implements AutoCloseable {
                 dropUnfinished(failure);
             }
         }
+        return repository.writer().mustYield(repository);
     }
 
     private void dropUnfinished(Throwable failure) {
@@ -243,7 +225,7 @@ public final class BackupFollower implements AutoCloseable {
             failed = tail == null ? Upload.BASE : Upload.LOG;
         }
         if (work != Work.NONE && work != Work.FINISHED) {
-            bases.failed(clock.millis());
+            bases.failed(source.millis());
         }
         Cleanup.after(failure, this::closeWork);
         if (logCopy() != null) {
@@ -263,12 +245,8 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private Facts facts() {
-        Stop stop =
-                switch (orders.get()) {
-                    case RUN -> Stop.NONE;
-                    case STOP -> isCovered ? Stop.COVERED : Stop.PENDING;
-                    case ABANDON -> Stop.EXPIRED;
-                };
+        Stop order = orders.get();
+        Stop stop = order == Stop.PENDING && isCovered ? Stop.COVERED : order;
         Log log = tail == null ? Log.GAP : logCopy() == null ? Log.TAILED : Log.COPYING;
         boolean isIdle = work == Work.NONE && log == Log.TAILED && reach != null;
         return new Facts(
@@ -276,8 +254,8 @@ public final class BackupFollower implements AutoCloseable {
                 work == Work.UPLOADING && base().writer.job().isDone() ? Work.UPLOADED : work,
                 stop,
                 failure(),
-                places.scheduler().millis() >= copyMillis,
-                bases.isDue(clock.millis()) || (isIdle && bases.hasLongLog(latest())),
+                source.ticks() >= copyMillis,
+                bases.isDue(source.millis()) || (isIdle && bases.hasLongLog(latest().backup())),
                 bases.isOwed(),
                 audit.isDue() && !bases.hasFailed());
     }
@@ -290,7 +268,7 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void run(Step step, ProgressListener listener) throws IOException {
-        boolean isStopping = orders.get() != Order.RUN;
+        boolean isStopping = orders.get() != Stop.NONE;
         switch (step) {
             case BEGIN_COPY -> beginCopy(isStopping);
             case COPY -> copy();
@@ -306,12 +284,12 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void beginCopy(boolean isLast) throws IOException {
-        copyMillis = places.scheduler().millis() + schedule.copyMillis;
+        copyMillis = source.ticks() + schedule.copyMillis;
         if (tail != null) {
             // A null retention means that the caller is Backup.follow. If its repository is local,
             // record the time of every cycle, so that the store can be restored to each of those
             // times.
-            boolean recordsTime = isLast || (schedule.retention == null && isLocal());
+            boolean recordsTime = isLast || (schedule.retention == null && objects().isLocal());
             boolean isBeat = repository.catalog().chain().isBeatDue(schedule.copyMillis);
             tail.begin(new LogTail.LogCopy(isLast, recordsTime, isBeat));
         } else {
@@ -336,12 +314,14 @@ public final class BackupFollower implements AutoCloseable {
             closeTail();
             return;
         }
-        newBytes += present.newBytes() - before;
+        Written earlier =
+                latest == null ? new Written(present.backup(), 0, 0, Duration.ZERO) : latest;
+        latest = earlier.extended(present.backup(), present.newBytes() - before);
         if (hasCommitted) {
             advanceTo(present.backup(), present.completeMillis() + offset);
         }
         if (present.logCopy() == null) {
-            copyMillis = places.scheduler().millis() + schedule.copyMillis;
+            copyMillis = source.ticks() + schedule.copyMillis;
             isCovered = isLast && !present.isBeforeLoad();
             if (present.isBeforeLoad()) {
                 closeTail();
@@ -356,9 +336,9 @@ public final class BackupFollower implements AutoCloseable {
     private void beginBase(boolean isLast, ProgressListener listener) throws IOException {
         closeWork();
         work = Work.COMMITTED; // without a base, the prune comes next
-        long began = System.nanoTime();
-        boolean isDue = bases.isDue(clock.millis());
-        bases.begin(clock.millis(), tail == null);
+
+        boolean isDue = bases.isDue(source.millis());
+        bases.begin(source.millis(), tail == null);
         if (rule() instanceof RetentionRule.ByAge rule
                 && tail != null
                 && bases.isRedundant(repository.kept(), rule)
@@ -372,36 +352,32 @@ public final class BackupFollower implements AutoCloseable {
         if (hold.bytes() == 0) {
             // The hold is gone, so the store was replaced. Check the new store before placing a
             // hold in it: it may be a copy, or an unrelated store that must not be modified.
-            repository.writer().accept(repository, forkMillis);
-            hold.begin(schedule.heldBytes, clock.millis());
+            accept();
+            hold.begin(schedule.heldBytes);
         }
 
         boolean lists = reach != null && !repository.isSlowToList();
         var request =
                 new BackupWriter.Request(
                         completeMillis(), !isDue, forkMillis, lists, !whenFull.omitsLog());
-        base =
-                new Base(
-                        BackupWriter.begin(places, store, repository, request, listener),
-                        began,
-                        isLast);
+        base = new Base(BackupWriter.begin(repository, request, listener), isLast);
         isHurried = false;
-        if (!(isDue && isLocal()) && tail != null && tail.isSameStore()) {
-            base.writer.share((state, previous) -> compared);
+        if (!(isDue && objects().isLocal()) && tail != null && tail.isSameStore()) {
+            base.writer.share(compared);
         }
     }
 
     private void upload(boolean isStopping) throws IOException {
         if (isStopping && !isHurried) {
             isHurried = true;
-            base().writer.share(UnchangedFiles.byManifest(repository.objects()));
+            base().writer.shareUnchanged();
         }
         base().writer.job().advance();
     }
 
     private void commitBase() throws IOException {
         Base uploaded = base();
-        BackupWriter.Written written = uploaded.writer.commit();
+        Written written = uploaded.writer.commit();
         closeWork();
         work = Work.COMMITTED;
         closeTail();
@@ -409,18 +385,16 @@ public final class BackupFollower implements AutoCloseable {
         bases.committed(made);
         whenFull.reset();
         compared = made.files();
-        newBytes = written.newBytes();
-        sharedBytes = written.sharedBytes();
-        duration = Duration.ofNanos(System.nanoTime() - uploaded.beganNanos);
+        latest = written;
         advanceTo(made, made.madeMillis() + offsetMillis());
         isCovered = uploaded.isLast;
-        tail = LogTail.open(places.fileSystem(), store, repository, made);
+        tail = LogTail.open(repository, made);
     }
 
     private void prune(ProgressListener listener) throws IOException {
         boolean precedesBase = work == Work.NONE;
         work = Work.DELETING;
-        Set<String> spared = precedesBase ? places.files(store) : Set.of();
+        Set<String> spared = precedesBase ? source.files() : Set.of();
         deletion = Sweep.begin(repository, rule(), spared, new ProgressCounter(listener, 0));
         if (tail != null) {
             tail.rebase(repository.kept().getLast());
@@ -445,13 +419,13 @@ public final class BackupFollower implements AutoCloseable {
     /** Prunes a full repository, and withdraws the failure unless a retry is pointless. */
     private void reclaim() throws IOException {
         hasReclaimed = true;
-        Outcome outcome = whenFull.reclaim(repository, rule(), failed, clock.millis());
+        Outcome outcome = whenFull.reclaim(repository, rule(), failed);
         if (outcome == Outcome.SKIPPED) {
             return;
         } else if (outcome == Outcome.SPARED) {
-            bases.retry(clock.millis());
+            bases.retry(source.millis());
         } else {
-            bases.postpone(clock.millis());
+            bases.postpone(source.millis());
         }
         resume();
         copyMillis = Long.MIN_VALUE;
@@ -463,21 +437,22 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void rethrow() throws IOException {
-        if (thrown != null && ObjectStore.isFull(thrown) && orders.get() != Order.ABANDON) {
+        if (thrown != null && ObjectStore.isFull(thrown) && orders.get() != Stop.EXPIRED) {
             // There may be room for a heartbeat, which keeps a copy from taking over.
             var ignored = repository.tryCommit(() -> repository.beatIfDue(schedule.copyMillis));
             throw stillFull(thrown);
         }
-        if (thrown instanceof IOException failure) {
-            throw failure;
-        } else if (thrown instanceof Error error) {
-            throw error;
-        }
-        throw (RuntimeException) Objects.requireNonNull(thrown);
+        throw Cleanup.rethrown(Objects.requireNonNull(thrown));
     }
 
     private Base base() {
         return Objects.requireNonNull(base);
+    }
+
+    private Ownership.Accepted accept() throws IOException {
+        try (StoredState state = source.state()) {
+            return repository.writer().accept(repository, state, forkMillis);
+        }
     }
 
     private LogTail.@Nullable LogCopy logCopy() {
@@ -500,18 +475,20 @@ public final class BackupFollower implements AutoCloseable {
         return isCovered;
     }
 
-    /** Returns whether another writer needs a turn with the repository. */
-    public boolean mustYield() throws IOException {
-        return repository.writer().mustYield(repository);
+    /** Omits the first audit, for a writer that takes turns with another. */
+    public void skipAudit() {
+        audit.skip();
     }
 
     Audit audit() {
         return audit;
     }
 
-    /** Returns the messages that the caller logs and removes between cycles. */
-    public Queue<String> warnings() {
-        return repository.objects().warnings;
+    /**
+     * Returns the repository's objects, whose warnings the caller logs and removes between cycles.
+     */
+    public ObjectStore objects() {
+        return repository.objects();
     }
 
     /**
@@ -522,18 +499,13 @@ public final class BackupFollower implements AutoCloseable {
         forkMillis = OptionalLong.of(caughtUpMillis);
     }
 
-    /** Returns whether the repository is a directory, which this follower has locked. */
-    boolean isLocal() {
-        return repository.objects().isLocal();
-    }
-
     /**
      * Returns the time up to which the store has all writes, by the clock of its log. That is the
      * current time, unless the store is a cluster replica.
      */
     private long completeMillis() {
-        ShardRole role = places.role();
-        return role == null ? clock.millis() : role.completeMillis();
+        ShardRole role = source.places().role();
+        return role == null ? source.millis() : role.completeMillis();
     }
 
     /**
@@ -542,10 +514,10 @@ public final class BackupFollower implements AutoCloseable {
      * if the log uses this machine's clock.
      */
     private long offsetMillis() {
-        ShardRole role = places.role();
+        ShardRole role = source.places().role();
         return role == null
                 ? 0
-                : clock.millis() - role.replica().staleness().toMillis() - completeMillis();
+                : source.millis() - role.replica().staleness().toMillis() - completeMillis();
     }
 
     /**
@@ -556,63 +528,50 @@ public final class BackupFollower implements AutoCloseable {
         return reach;
     }
 
-    /** Returns the bytes written to the repository. Any thread may call this. */
-    long writtenBytes() {
-        return repository.objects().writtenBytes();
-    }
-
     /**
      * Resumes copying the log after a failure or a restart, if the store still has its log from the
      * end of the repository's newest backup. The scheduled backup of another writer is not
      * modified: the log is appended to an extra backup that shares its tables. Later writers append
      * to the same extra backup, so the number of backups does not grow with the number of restarts.
      */
-    void resume() throws IOException {
+    public void resume() throws IOException {
         closeWork();
         closeTail();
         repository.expectLeftovers();
         RepositoryListing contents = repository.reload();
-        if (wasFull && !isLocal()) {
+        if (wasFull && !objects().isLocal()) {
             repository.forgetUnreferenced();
             audit.request();
         }
         wasFull = false;
-        Ownership.Accepted accepted = repository.writer().accept(repository, forkMillis);
+        Ownership.Accepted accepted = accept();
         StoredBackup previous = accepted.previous();
         if (previous == null || !previous.files().equals(compared)) {
             compared = List.of();
         }
 
         if (previous != null && !whenFull.prefersBase() && repository.objects().hasAll(previous)) {
+            Lineage lineage = accepted.lineage();
+            boolean isOwn = forkMillis.isEmpty() && isReusable(previous, lineage, contents);
             try {
                 tail =
                         LogTail.open(
-                                places.fileSystem(),
-                                store,
                                 repository,
-                                forkMillis.isEmpty()
-                                                && isReusable(
-                                                        previous, accepted.lineage(), contents)
+                                isOwn
                                         ? previous
-                                        : previous.asExtra(
-                                                contents.nextNumber(), accepted.lineage()));
+                                        : previous.asExtra(contents.nextNumber(), lineage));
             } catch (LogKVException.Corruption unreadable) {
                 // Treat the unreadable log as a gap. The next cycle makes a new backup, which fails
                 // if the store is really corrupt.
             }
         }
-        if (reach == null && schedule.retention != null) {
+        if (reach == null
+                && (schedule.retention != null || repository.writer().dispute() != null)) {
             bases.resume(
-                    tail == null ? List.of() : repository.kept(), completeMillis(), clock.millis());
+                    tail == null ? List.of() : repository.kept(),
+                    completeMillis(),
+                    source.millis());
         }
-    }
-
-    /** Continues like {@link #resume}, and on the schedule of the store's earlier turns. */
-    public void resumeTurn() throws IOException {
-        audit.skip();
-        resume();
-        bases.resume(
-                tail == null ? List.of() : repository.kept(), completeMillis(), clock.millis());
     }
 
     /**
@@ -629,23 +588,22 @@ public final class BackupFollower implements AutoCloseable {
     }
 
     private void advanceTo(StoredBackup made, long completeMillis) throws IOException {
-        latest = made;
+
         reach = new Reach(made.sequence(), completeMillis);
         forkMillis = OptionalLong.empty();
         if (made.end().segment() != heldSegment) {
-            hold.release(made, clock.millis());
+            hold.release(made);
             heldSegment = made.end().segment();
         }
     }
 
-    /** Returns the latest backup, which must exist. */
-    StoredBackup latest() {
-        return Objects.requireNonNull(latest);
+    /** Describes the latest backup, which must exist. */
+    public Backup.Created created() {
+        return latest().created();
     }
 
-    /** Describes the {@link #latest} backup. */
-    public Backup.Created created() {
-        return Reports.created(latest(), newBytes, sharedBytes, duration);
+    private Written latest() {
+        return Objects.requireNonNull(latest);
     }
 
     /** Drops the base or the deletion, after waiting for its requests. */
@@ -689,7 +647,7 @@ public final class BackupFollower implements AutoCloseable {
         cleanup.run(this::closeWork);
         cleanup.run(this::closeTail);
         if (reach != null) {
-            cleanup.run(() -> hold.release(latest(), clock.millis()));
+            cleanup.run(() -> hold.release(latest().backup()));
         }
         cleanup.run(repository::close);
         cleanup.finish();

@@ -3,14 +3,11 @@ package dev.logkv.engine.backup.continuous;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.RepositoryPaths;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.backup.writer.RetentionRule;
 import dev.logkv.engine.backup.writer.Sweep;
-import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.store.checkpoint.StoredState;
-import dev.logkv.engine.table.format.TableFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,18 +49,10 @@ public final class FullRepository {
     /** What decides the garbage that a prune finds, and whether the next upload fits. */
     private record Situation(long sequence, Set<String> spared, boolean omitsLog) {}
 
-    private final RepositoryPaths places;
-    private final Path store;
-
     private @Nullable Situation last;
     private long repeatMillis;
     private boolean prefersBase;
     private boolean omitsLog;
-
-    public FullRepository(RepositoryPaths places, Path store) {
-        this.places = places;
-        this.store = store;
-    }
 
     /** Returns whether the log must wait until a base is committed. */
     boolean prefersBase() {
@@ -81,19 +70,13 @@ public final class FullRepository {
         omitsLog = false;
     }
 
-    /** Prunes a repository that has had no room for a claim, and returns whether it did. */
-    boolean reclaimForClaim(Repository repository, RetentionRule rule) throws IOException {
-        return prune(repository, rule, Set.of());
-    }
-
     /** Prunes a repository that has had no room for an upload. */
-    Outcome reclaim(Repository repository, RetentionRule rule, Upload failed, long nowMillis)
-            throws IOException {
+    Outcome reclaim(Repository repository, RetentionRule rule, Upload failed) throws IOException {
         List<StoredBackup> backups = repository.reload().keptBy(repository.series());
         boolean hasExpired = Sweep.hasExpired(repository, rule);
         Set<String> files;
-        try (StoredState state = StoredState.open(places.fileSystem(), store, nowMillis)) {
-            Map<String, Long> sizes = sizes(state);
+        try (StoredState state = repository.source().state()) {
+            Map<String, Long> sizes = Source.sizes(state.version());
             files = Set.copyOf(sizes.keySet());
             prefersBase = !backups.isEmpty() && isBaseSmaller(state, sizes, backups.getLast());
         }
@@ -107,13 +90,13 @@ public final class FullRepository {
         return spares ? Outcome.SPARED : Outcome.CLEARED;
     }
 
-    private boolean prune(Repository repository, RetentionRule rule, Set<String> spared)
+    /** Prunes the repository unless that would find nothing, and returns whether it did. */
+    boolean prune(Repository repository, RetentionRule rule, Set<String> spared)
             throws IOException {
         List<StoredBackup> backups = repository.kept();
-        var situation =
-                new Situation(
-                        backups.isEmpty() ? 0 : backups.getLast().sequence(), spared, omitsLog);
-        long now = places.scheduler().millis();
+        long sequence = backups.isEmpty() ? 0 : backups.getLast().sequence();
+        var situation = new Situation(sequence, spared, omitsLog);
+        long now = repository.objects().scheduler().millis();
         if (situation.equals(last) && now < repeatMillis && !Sweep.hasExpired(repository, rule)) {
             return false;
         }
@@ -121,20 +104,6 @@ public final class FullRepository {
         last = repository.objects().deletionProblem() == null ? situation : null;
         repeatMillis = now + REPEAT_MILLIS;
         return true;
-    }
-
-    /** Returns the sizes of the store's tables and value segments, by name. */
-    private static Map<String, Long> sizes(StoredState state) {
-        Map<String, Long> sizes = new HashMap<>();
-        state.version().runs().stream()
-                .flatMap(run -> run.tables().stream())
-                .forEach(table ->
-                        sizes.put(TableFiles.name(table.number()), table.properties().fileBytes()));
-        state.version()
-                .segments()
-                .forEach(
-                        segment -> sizes.put(SegmentFiles.name(segment.id()), segment.fileBytes()));
-        return sizes;
     }
 
     /** Returns whether the files that a backup lacks are smaller than the flushed log after it. */

@@ -4,14 +4,11 @@ import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.repository.HeadChain;
 import dev.logkv.engine.backup.repository.Predecessor;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.RepositoryPaths;
-import dev.logkv.engine.backup.repository.ShardRole;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.backup.repository.Takeover;
 import dev.logkv.engine.serving.BackupReplica;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +38,7 @@ final class Standby {
     /** The interval at which a replica reads the head while the shard's backups are out of date. */
     private static final long POLL_MILLIS_MIN = 5_000;
 
-    private final RepositoryPaths places;
-    private final InstantSource clock;
-    private final Path store;
+    private final Source source;
     private final long ageMillisMax;
     private Head head = Head.EMPTY;
     private long number;
@@ -60,13 +55,12 @@ final class Standby {
     private long pollMillis = Long.MIN_VALUE;
 
     /** Creates the standby of a backup that copies the log at an interval. */
-    Standby(RepositoryPaths places, InstantSource clock, Path store, Duration interval) {
-        this.places = places;
-        this.clock = clock;
-        this.store = store;
+    Standby(Source source, Duration interval) {
+        this.source = source;
+
         this.ageMillisMax =
                 HeadChain.HEARTBEAT_MILLIS + interval.toMillis() + Predecessor.LATE_MILLIS;
-        this.reachedMillis = clock.millis();
+        this.reachedMillis = source.millis();
     }
 
     /**
@@ -88,7 +82,7 @@ final class Standby {
 
     /** Reads the head if that is due. */
     void watch() throws IOException {
-        if (places.scheduler().millis() >= pollMillis) {
+        if (source.ticks() >= pollMillis) {
             poll();
         }
     }
@@ -99,7 +93,7 @@ final class Standby {
      */
     boolean isDueAt(BackupReplica replica) throws IOException {
         long term = replica.identity().term();
-        if (places.scheduler().millis() < pollMillis && term == polledTerm && !wants(replica)) {
+        if (source.ticks() < pollMillis && term == polledTerm && !wants(replica)) {
             return false;
         }
         poll();
@@ -108,7 +102,7 @@ final class Standby {
             pollMillis = Long.MIN_VALUE;
             return true;
         }
-        places.hold(store).end();
+        source.hold().end();
         polledTerm = term;
         return false;
     }
@@ -126,30 +120,28 @@ final class Standby {
         // If the head was lost, only the hold on its log tells which replica has written last.
         boolean isWriter =
                 (head.leaders().isEmpty() && !head.backups().isEmpty())
-                        ? places.hold(store).bytes() > 0
+                        ? source.hold().bytes() > 0
                         : writer != null && writer.equals(replica.node());
         return isWriter || replica.replaces(isSilent() || restarts >= RESTARTS_MAX ? null : writer);
     }
 
     private void poll() throws IOException {
-        try (Repository repository = places.openForHead()) {
+        try (Repository repository = source.places().openForHead()) {
             if (repository == null) {
                 reach(0);
             } else {
                 read(repository);
             }
         }
-        long spareMillis = isProtected ? reachedMillis + ageMillisMax - clock.millis() : 0;
-        pollMillis =
-                places.scheduler().millis()
-                        + Math.clamp(spareMillis, POLL_MILLIS_MIN, POLL_MILLIS_MAX);
+        long spareMillis = isProtected ? reachedMillis + ageMillisMax - source.millis() : 0;
+        pollMillis = source.ticks() + Math.clamp(spareMillis, POLL_MILLIS_MIN, POLL_MILLIS_MAX);
     }
 
     private void read(Repository repository) throws IOException {
         Head found = repository.head();
         HeadChain chain = repository.catalog().chain();
-        ShardRole role = places.role();
-        UUID cluster = Objects.requireNonNull(role).replica().identity().cluster();
+        UUID cluster =
+                Objects.requireNonNull(source.places().role()).replica().identity().cluster();
         reach(found.isOf(cluster) ? repository.catalog().newestMillis() : 0);
         if (isProtected || !Objects.equals(found.node(cluster), head.node(cluster))) {
             restarts = 0;
@@ -158,7 +150,7 @@ final class Standby {
         }
         head = found;
         author = chain.author();
-        readMillis = places.scheduler().millis();
+        readMillis = source.ticks();
         if (chain.number() != number) {
             number = chain.number();
             changedMillis = readMillis;
@@ -167,7 +159,7 @@ final class Standby {
 
     private void reach(long millis) {
         reachedMillis = millis;
-        isProtected = millis > 0 && clock.millis() - millis < ageMillisMax;
+        isProtected = millis > 0 && source.millis() - millis < ageMillisMax;
     }
 
     private boolean isSilent() {

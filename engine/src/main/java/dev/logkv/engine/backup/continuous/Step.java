@@ -5,7 +5,7 @@ package dev.logkv.engine.backup.continuous;
  * backup</i> has the store's current tables, which the log then extends. A step uploads one chunk,
  * or the metadata. Only one that repairs a log segment uploads more.
  */
-enum Step {
+public enum Step {
     /** Starts a log copy, up to the current end of the log. With a gap, it only heartbeats. */
     BEGIN_COPY,
     /** Continues the log copy, which commits as it goes. */
@@ -45,7 +45,7 @@ enum Step {
     }
 
     /** The progress of a request to stop. */
-    enum Stop {
+    public enum Stop {
         NONE,
         /** Writes from before the request may be missing in the repository. */
         PENDING,

@@ -9,16 +9,12 @@ import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.tree.version.Version;
 import dev.logkv.engine.tree.version.VersionFormat;
 import java.lang.foreign.MemorySegment;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes and decodes {@code .backup} files, which hold the metadata of one backup. See
@@ -39,9 +35,6 @@ public final class BackupFormat {
     private static final int FIXED_HOST = 8;
     private static final int CURRENT = 16;
 
-    /** The size of the lineage, excluding its strings. */
-    private static final int LINEAGE_BYTES = 44;
-
     private static final int HASH_SEED = 40;
     private static final int MADE_MILLIS = 48;
     private static final int HELD_BYTES = 56;
@@ -51,21 +44,13 @@ public final class BackupFormat {
     private static final int PARTS = 80;
     private static final int BODY_CHECKSUM = 84;
 
-    /**
-     * The size of a file entry, excluding its name. The part entry's size below excludes its file
-     * entry.
-     */
-    private static final int FILE_ENTRY_BYTES = 14;
-
-    private static final int PART_ENTRY_BYTES = 72;
-
     private BackupFormat() {}
 
     /** Encodes a backup, in the oldest format version that can hold it. */
     public static byte[] toBytes(StoredBackup backup) {
         byte[] version = VersionFormat.toBytes(backup.version());
         boolean hasLineage = backup.lineage().location().isKnown();
-        byte[] lineage = hasLineage ? lineageBytes(backup) : new byte[0];
+
         boolean isNewest =
                 backup.lineage().isCurrent()
                         || backup.references()
@@ -73,34 +58,30 @@ public final class BackupFormat {
                                 .anyMatch(Chunk::isPacked);
         boolean hasChunks =
                 isNewest || backup.references().anyMatch(file -> !file.chunks().isEmpty());
-        int length =
-                HEADER_BYTES
-                        + version.length
-                        + lineage.length
-                        + backup.parts().size() * PART_ENTRY_BYTES
-                        + backup.references().mapToInt(file -> entryBytes(file, hasChunks)).sum();
-        byte[] bytes = new byte[length];
-        ByteBuffer body = buffer(bytes, HEADER_BYTES, length);
-        body.put(version);
+        Body body = new Body(HEADER_BYTES).put(version);
         backup.files().forEach(file -> put(file, hasChunks, body));
         backup.parts().forEach(part -> put(part, hasChunks, body));
-        body.put(lineage);
+        if (hasLineage) {
+            putLineage(backup, body);
+        }
+        byte[] bytes = body.toBytes();
         MemorySegment header = MemorySegment.ofArray(bytes);
+        short format = isNewest ? VERSION : (short) (hasChunks ? 3 : hasLineage ? 2 : 1);
         Envelope.write(
                 header,
                 Envelope.KIND_BACKUP,
-                (short) (isNewest ? VERSION : hasChunks ? 3 : hasLineage ? 2 : 1),
+                format,
                 HEADER_BYTES,
                 backup.storeId(),
                 backup.number());
         header.set(Layouts.U64, HASH_SEED, backup.hashSeed());
         header.set(Layouts.U64, MADE_MILLIS, backup.madeMillis());
         header.set(Layouts.U64, HELD_BYTES, backup.heldBytes());
-        header.set(Layouts.U64, FILE_BYTES, length);
+        header.set(Layouts.U64, FILE_BYTES, bytes.length);
         header.set(Layouts.U32, VERSION_BYTES, version.length);
         header.set(Layouts.U32, FILES, backup.files().size());
         header.set(Layouts.U32, PARTS, backup.parts().size());
-        header.set(Layouts.U32, BODY_CHECKSUM, bodyChecksum(bytes));
+        header.set(Layouts.U32, BODY_CHECKSUM, Body.checksum(bytes, HEADER_BYTES));
         Envelope.seal(header, HEADER_BYTES);
         return bytes;
     }
@@ -110,73 +91,32 @@ public final class BackupFormat {
      * log and its feeds.
      */
     public static byte[] growthBytes(StoredBackup backup) {
-        List<byte[]> feeds =
-                backup.feeds().stream().map(feed -> feed.getBytes(StandardCharsets.UTF_8)).toList();
-        int length =
-                Long.BYTES
-                        + 2 * Integer.BYTES
-                        + backup.parts().stream()
-                                .mapToInt(part -> PART_ENTRY_BYTES + entryBytes(part.file(), true))
-                                .sum()
-                        + feeds.stream().mapToInt(feed -> Integer.BYTES + feed.length).sum();
-        byte[] bytes = new byte[length];
-        ByteBuffer out = buffer(bytes, 0, length);
-        out.putLong(backup.madeMillis()).putInt(backup.parts().size());
-        backup.parts().forEach(part -> put(part, true, out));
-        out.putInt(feeds.size());
-        feeds.forEach(feed -> out.putInt(feed.length).put(feed));
-        return bytes;
+        Body out = new Body(0).putLong(backup.madeMillis());
+        out.putAll(backup.parts(), part -> put(part, true, out));
+        out.putAll(backup.feeds(), out::put);
+        return out.toBytes();
     }
 
     /** Returns the time in the result of {@link #growthBytes}. */
     public static long madeMillis(byte[] growth) {
-        return buffer(growth, 0, growth.length).getLong();
+        return Body.reader(growth, 0).getLong();
     }
 
     /** Applies the result of {@link #growthBytes} to an earlier state of the backup. */
     public static StoredBackup withGrowth(StoredBackup backup, byte[] growth) {
-        ByteBuffer in = buffer(growth, 0, growth.length);
-        try {
-            long madeMillis = in.getLong();
-            List<StoredPart> parts = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                parts.add(part(in, true));
-            }
-            checkLog(backup.version(), parts);
-            List<String> feeds = new ArrayList<>();
-            for (int left = in.getInt(); left > 0; left--) {
-                feeds.add(text(in));
-            }
-            return backup.with(parts, madeMillis, feeds);
-        } catch (BufferUnderflowException
-                | IndexOutOfBoundsException
-                | IllegalArgumentException e) {
-            throw new LogKVException.Corruption(
-                    backup.name(), 0, "its log in the head is malformed: " + e.getMessage());
-        }
+        ByteBuffer in = Body.reader(growth, 0);
+        return Body.decode(backup.name(), 0, "its log in the head", () -> grown(backup, in));
     }
 
-    private static int entryBytes(StoredFile file, boolean hasChunks) {
-        return FILE_ENTRY_BYTES
-                + file.name().length()
-                + (hasChunks ? Integer.BYTES + file.chunks().size() * Chunk.ENTRY_BYTES : 0);
+    private static StoredBackup grown(StoredBackup backup, ByteBuffer in) {
+        long madeMillis = in.getLong();
+        List<StoredPart> parts = Body.list(in.getInt(), () -> part(in, true));
+        checkLog(backup.version(), parts);
+        return backup.with(parts, madeMillis, Body.list(in.getInt(), () -> Body.text(in)));
     }
 
-    private static byte[] lineageBytes(StoredBackup backup) {
+    private static void putLineage(StoredBackup backup, Body out) {
         Lineage lineage = backup.lineage();
-        List<byte[]> texts =
-                Stream.concat(
-                                Stream.of(lineage.location().host(), lineage.location().path()),
-                                backup.feeds().stream())
-                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
-                        .toList();
-        byte[] bytes =
-                new byte
-                        [LINEAGE_BYTES
-                                + texts.stream()
-                                        .mapToInt(text -> Integer.BYTES + text.length)
-                                        .sum()];
-        ByteBuffer out = buffer(bytes, 0, bytes.length);
         out.putInt(
                 (backup.isExtra() ? EXTRA : 0)
                         | (lineage.isAdopting() ? ADOPTING : 0)
@@ -189,22 +129,21 @@ public final class BackupFormat {
         out.putLong(lineage.fork().millis());
         out.putLong(lineage.location().inode());
         out.putInt(lineage.line());
-        texts.forEach(text -> out.putInt(text.length).put(text));
-        return bytes;
+        out.put(lineage.location().host()).put(lineage.location().path());
+        backup.feeds().forEach(out::put);
     }
 
-    private static void put(StoredFile file, boolean hasChunks, ByteBuffer out) {
-        out.putShort((short) file.name().length());
+    private static void put(StoredFile file, boolean hasChunks, Body out) {
+        out.putShort(file.name().length());
         out.put(file.name().getBytes(StandardCharsets.US_ASCII));
         out.putLong(file.bytes());
         out.putInt(file.checksum());
         if (hasChunks) {
-            out.putInt(file.chunks().size());
-            file.chunks().forEach(chunk -> chunk.write(out));
+            out.putAll(file.chunks(), chunk -> chunk.write(out));
         }
     }
 
-    private static void put(StoredPart part, boolean hasChunks, ByteBuffer out) {
+    private static void put(StoredPart part, boolean hasChunks, Body out) {
         put(part.file(), hasChunks, out);
         LogAnchor begin = part.begin();
         out.putLong(begin.number());
@@ -237,18 +176,9 @@ public final class BackupFormat {
                     "the file has %s bytes, but its header says %s"
                             .formatted(bytes.length, length));
         }
-        if (header.get(Layouts.U32, BODY_CHECKSUM) != bodyChecksum(bytes)) {
-            throw new LogKVException.Corruption(
-                    name, HEADER_BYTES, "checksum mismatch in the body");
-        }
-        try {
-            return read(bytes, name, number, header);
-        } catch (BufferUnderflowException
-                | IndexOutOfBoundsException
-                | IllegalArgumentException e) {
-            throw new LogKVException.Corruption(
-                    name, HEADER_BYTES, "the body is malformed: " + e.getMessage());
-        }
+        int checksum = header.get(Layouts.U32, BODY_CHECKSUM);
+        return Body.decode(
+                name, bytes, HEADER_BYTES, checksum, () -> read(bytes, name, number, header));
     }
 
     private static StoredBackup read(byte[] bytes, String name, long number, MemorySegment header) {
@@ -257,29 +187,21 @@ public final class BackupFormat {
         Version version =
                 VersionFormat.read(
                         Arrays.copyOfRange(bytes, HEADER_BYTES, versionEnd), name, HEADER_BYTES);
-        ByteBuffer lists = buffer(bytes, versionEnd, bytes.length);
+        ByteBuffer lists = Body.reader(bytes, versionEnd);
         boolean hasChunks = Envelope.version(header) >= 3;
-        List<StoredFile> files = new ArrayList<>();
-        for (int left = header.get(Layouts.U32, FILES); left > 0; left--) {
-            files.add(file(lists, hasChunks));
-        }
-        List<StoredPart> parts = new ArrayList<>();
-        for (int left = header.get(Layouts.U32, PARTS); left > 0; left--) {
-            parts.add(part(lists, hasChunks));
-        }
+        List<StoredFile> files =
+                Body.list(header.get(Layouts.U32, FILES), () -> file(lists, hasChunks));
+        List<StoredPart> parts =
+                Body.list(header.get(Layouts.U32, PARTS), () -> part(lists, hasChunks));
         checkLog(version, parts);
         int flags = 0;
         Lineage lineage = Lineage.UNKNOWN;
-        List<String> feeds = new ArrayList<>();
-        if (Envelope.version(header) < 2) {
-            feeds.add(LostFeeds.ANY);
-        } else {
+        List<String> feeds = List.of(LostFeeds.ANY);
+        if (Envelope.version(header) > 1) {
             flags = lists.getInt();
             int feedCount = lists.getInt();
             lineage = lineage(lists, flags);
-            while (feeds.size() < feedCount) {
-                feeds.add(text(lists));
-            }
+            feeds = Body.list(feedCount, () -> Body.text(lists));
         }
         if (lists.hasRemaining()) {
             throw new IllegalArgumentException("unexpected bytes at the end");
@@ -303,7 +225,7 @@ public final class BackupFormat {
         Lineage.Fork fork = new Lineage.Fork(in.getLong(), in.getLong(), (flags & EXACT_FORK) != 0);
         long inode = in.getLong();
         int line = in.getInt();
-        Location location = new Location(text(in), text(in), inode);
+        Location location = new Location(Body.text(in), Body.text(in), inode);
         if (!location.isKnown()) {
             throw new IllegalArgumentException("the path of the store is empty");
         }
@@ -315,13 +237,6 @@ public final class BackupFormat {
                 line,
                 (flags & FIXED_HOST) != 0,
                 (flags & CURRENT) != 0);
-    }
-
-    private static String text(ByteBuffer in) {
-        int length = in.getInt();
-        byte[] bytes = new byte[Objects.checkIndex(length, in.remaining() + 1)];
-        in.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** Checks that the log continues from the tables without a gap. */
@@ -378,15 +293,5 @@ public final class BackupFormat {
         long createdMillis = in.getLong();
         long lastMillis = in.getLong();
         return new StoredPart(file, begin, createdMillis, lastChecksum, in.getLong(), lastMillis);
-    }
-
-    private static ByteBuffer buffer(byte[] bytes, int from, int to) {
-        return ByteBuffer.wrap(bytes, from, to - from).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static int bodyChecksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
-        return (int) crc.getValue();
     }
 }

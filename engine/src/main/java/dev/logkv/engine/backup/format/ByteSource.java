@@ -22,31 +22,28 @@ public interface ByteSource {
             byte[] content = new byte[bytes];
             long count = file.read(offset, MemorySegment.ofArray(content));
             if (count < bytes) {
-                throw new LogKVException.Corruption(
-                        file.name(),
-                        offset + count,
+                String problem =
                         String.format(
                                 Locale.ROOT,
                                 "unexpected end of file; expected %,d bytes",
-                                offset + bytes));
+                                offset + bytes);
+                throw new LogKVException.Corruption(file.name(), offset + count, problem);
             }
             return content;
         };
     }
 
     /**
-     * Returns whether the first {@code recorded.bytes()} bytes are readable and have the recorded
+     * Reads the first {@code recorded.bytes()} bytes, and throws unless they have the recorded
      * checksum.
      */
-    default boolean matches(StoredFile recorded) {
+    default void check(StoredFile recorded) throws IOException {
         CRC32C checksum = new CRC32C();
-        try {
-            for (long at = 0; at < recorded.bytes(); at += Chunk.BYTES_MAX) {
-                checksum.update(read(at, Chunk.bytesAt(at, recorded.bytes())));
-            }
-        } catch (IOException | LogKVException.Corruption unreadable) {
-            return false;
+        for (long at = 0; at < recorded.bytes(); at += Chunk.BYTES_MAX) {
+            checksum.update(read(at, Chunk.bytesAt(at, recorded.bytes())));
         }
-        return (int) checksum.getValue() == recorded.checksum();
+        if ((int) checksum.getValue() != recorded.checksum()) {
+            throw Reports.mismatch(recorded.name(), recorded.bytes());
+        }
     }
 }

@@ -22,9 +22,6 @@ public record Chunk(long offset, int bytes, UUID digest, long generation, boolea
      */
     public static final int BYTES_MAX = 4 << 20;
 
-    /** The size of an encoded chunk. On disk: never change. */
-    static final int ENTRY_BYTES = 28;
-
     private static final Pattern NAME =
             Pattern.compile(
                     "[0-9]{12}-[0-9]{1,18}-[0-9a-f]{32}-[0-9]{1,18}(-[0-9]{1,7})?\\.(table|values|log|backup)");
@@ -73,11 +70,7 @@ public record Chunk(long offset, int bytes, UUID digest, long generation, boolea
         int length = in.getInt();
         var chunk =
                 new Chunk(
-                        offset,
-                        length & Integer.MAX_VALUE,
-                        new UUID(in.getLong(), in.getLong()),
-                        in.getLong(),
-                        length < 0);
+                        offset, length & Integer.MAX_VALUE, Body.id(in), in.getLong(), length < 0);
         if (chunk.bytes < 1
                 || (chunk.isPacked && chunk.bytes > BYTES_MAX)
                 || chunk.generation < 0) {
@@ -86,11 +79,8 @@ public record Chunk(long offset, int bytes, UUID digest, long generation, boolea
         return chunk;
     }
 
-    void write(ByteBuffer out) {
-        out.putInt(isPacked ? bytes | Integer.MIN_VALUE : bytes)
-                .putLong(digest.getMostSignificantBits())
-                .putLong(digest.getLeastSignificantBits())
-                .putLong(generation);
+    void write(Body out) {
+        out.putInt(isPacked ? bytes | Integer.MIN_VALUE : bytes).put(digest).putLong(generation);
     }
 
     /** Returns the size below which the object is certainly truncated. */
@@ -104,14 +94,9 @@ public record Chunk(long offset, int bytes, UUID digest, long generation, boolea
 
     /** Returns the name of the object, given the name of its file in the store or in a backup. */
     public String name(String file) {
-        return prefixOf(file)
-                + offset
-                + "-"
-                + hex(digest)
-                + "-"
-                + generation
-                + (isPacked ? "-" + bytes : "")
-                + file.substring(file.indexOf('.'));
+        String length = isPacked ? "-" + bytes : "";
+        String kind = file.substring(file.indexOf('.'));
+        return prefixOf(file) + offset + "-" + hex(digest) + "-" + generation + length + kind;
     }
 
     /** Returns the prefix of the names of a file's chunks. */

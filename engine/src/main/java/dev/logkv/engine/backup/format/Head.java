@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup.format;
 
+import static java.util.Collections.emptySortedMap;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.Roster.Standing;
@@ -9,19 +11,16 @@ import dev.logkv.engine.base.encoding.NumberedName;
 import dev.logkv.engine.serving.Leader;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,23 +44,13 @@ public record Head(
         long growing,
         byte[] growth) {
     public static final Head EMPTY =
-            new Head(
-                    Use.RELEASED,
-                    0,
-                    Roster.EMPTY,
-                    List.of(),
-                    Collections.emptySortedMap(),
-                    0,
-                    new byte[0]);
+            new Head(Use.RELEASED, 0, Roster.EMPTY, List.of(), emptySortedMap(), 0, new byte[0]);
 
     // On disk: never change.
     public static final String PREFIX = "head-";
     private static final int HEADER_BYTES = 48;
     private static final int BODY_CHECKSUM = 40;
-    private static final int FIXED_BYTES = 40;
-    private static final int OWNER_BYTES = 32;
-    private static final int LEADER_BYTES = 36;
-    private static final int MEMBER_BYTES = 68;
+
     private static final short VERSION = 2;
     private static final List<Use> USES = List.of(Use.RUNNING, Use.RELEASED, Use.BRIEF);
     private static final List<Standing> STANDINGS =
@@ -82,9 +71,12 @@ public record Head(
 
     /** Identifies a store among its restored and repaired copies. */
     public record Owner(UUID storeId, UUID branch) {
-        private void write(ByteBuffer out) {
-            putId(out, storeId);
-            putId(out, branch);
+        private Body write(Body out) {
+            return out.put(storeId).put(branch);
+        }
+
+        private static Owner read(ByteBuffer in) {
+            return new Owner(Body.id(in), Body.id(in));
         }
     }
 
@@ -119,6 +111,11 @@ public record Head(
         return leaders.reversed().stream().findFirst();
     }
 
+    /** Returns the last leader of a cluster, if the cluster has written. */
+    public Optional<Leader> leaderOf(UUID cluster) {
+        return leaders.stream().filter(last -> last.cluster().equals(cluster)).findAny();
+    }
+
     /** Returns whether the leader that wrote last belongs to the given cluster. */
     public boolean isOf(UUID cluster) {
         return leader().filter(last -> last.cluster().equals(cluster)).isPresent();
@@ -129,13 +126,17 @@ public record Head(
         return roster.member(cluster).map(member -> member.id().branch()).orElse(null);
     }
 
-    /** Returns the member that stands for the store from which a shard's cluster was made. */
+    /** Returns the member that stands for the store from which a cluster was made, in shard 0. */
     public Optional<Member> founder() {
+
         return roster.members().stream()
-                .filter(member ->
-                        leaders.stream()
-                                .noneMatch(any -> any.cluster().equals(member.id().storeId())))
+                .filter(member -> leaderOf(member.id().storeId()).isEmpty())
                 .findAny();
+    }
+
+    /** Returns whether the store from which a cluster was made has adopted the repository again. */
+    public boolean hasOnlyFounder() {
+        return leader().isPresent() && roster.members().size() == 1 && founder().isPresent();
     }
 
     public boolean isReleased() {
@@ -183,16 +184,7 @@ public record Head(
      * @param writer the writer's id, which ensures that no two writers produce the same bytes
      */
     public byte[] toBytes(long number, UUID writer) {
-        byte[] bytes =
-                new byte
-                        [HEADER_BYTES
-                                + FIXED_BYTES
-                                + roster.members().size() * MEMBER_BYTES
-                                + roster.refused().size() * OWNER_BYTES
-                                + leaders.size() * LEADER_BYTES
-                                + backups.size() * (Long.BYTES + Chunk.ENTRY_BYTES)
-                                + growth.length];
-        ByteBuffer out = body(bytes);
+        var out = new Body(HEADER_BYTES);
         out.putInt(USES.indexOf(use)).putLong(generation).putLong(growing);
         out.putInt(roster.stamp()).putInt(roster.members().size());
         for (Member member : roster.members()) {
@@ -200,22 +192,18 @@ public record Head(
             out.putLong(member.place()).putInt(STANDINGS.indexOf(member.standing()));
             out.putLong(member.sequence()).putLong(member.keptMillis());
         }
-        out.putInt(roster.refused().size());
-        roster.refused().forEach(loser -> loser.write(out));
+        out.putAll(roster.refused(), loser -> loser.write(out));
         out.putInt(leaders.size());
         for (Leader leader : leaders) {
-            putId(out, leader.cluster());
-            out.putInt(leader.shard())
-                    .putLong(leader.term())
-                    .putInt(leader.firstSlot())
-                    .putInt(leader.lastSlot());
+            out.put(leader.cluster()).putInt(leader.shard()).putLong(leader.term());
+            out.putInt(leader.firstSlot()).putInt(leader.lastSlot());
         }
         out.putInt(backups.size());
         backups.forEach((backup, chunk) -> chunk.write(out.putLong(backup)));
-        out.put(growth);
+        byte[] bytes = out.put(growth).toBytes();
         MemorySegment header = MemorySegment.ofArray(bytes);
         Envelope.write(header, Envelope.KIND_BACKUP_HEAD, VERSION, HEADER_BYTES, writer, number);
-        header.set(Layouts.U32, BODY_CHECKSUM, checksum(bytes));
+        header.set(Layouts.U32, BODY_CHECKSUM, Body.checksum(bytes, HEADER_BYTES));
         Envelope.seal(header, HEADER_BYTES);
         return bytes;
     }
@@ -235,18 +223,10 @@ public record Head(
         }
         Envelope.check(
                 header, name(number), Envelope.KIND_BACKUP_HEAD, VERSION, HEADER_BYTES, number);
-        if (header.get(Layouts.U32, BODY_CHECKSUM) != checksum(bytes)) {
-            throw new LogKVException.Corruption(
-                    name(number), HEADER_BYTES, "checksum mismatch in the body");
-        }
-        try {
-            return read(body(bytes), Envelope.version(header) == 1);
-        } catch (BufferUnderflowException
-                | IndexOutOfBoundsException
-                | IllegalArgumentException e) {
-            throw new LogKVException.Corruption(
-                    name(number), HEADER_BYTES, "the body is malformed: " + e.getMessage());
-        }
+        int checksum = header.get(Layouts.U32, BODY_CHECKSUM);
+        Supplier<Head> reader =
+                () -> read(Body.reader(bytes, HEADER_BYTES), Envelope.version(header) == 1);
+        return Body.decode(name(number), bytes, HEADER_BYTES, checksum, reader);
     }
 
     private static Head read(ByteBuffer in, boolean isVersion1) {
@@ -255,26 +235,10 @@ public record Head(
         long generation = in.getLong();
         long growing = isVersion1 ? 0 : in.getLong();
         int stamp = isVersion1 ? 0 : in.getInt();
-        List<Member> members = new ArrayList<>();
-        for (int left = isVersion1 ? 0 : in.getInt(); left > 0; left--) {
-            members.add(
-                    new Member(
-                            in.getLong(),
-                            new Owner(getId(in), getId(in)),
-                            in.getLong(),
-                            STANDINGS.get(in.getInt()),
-                            in.getLong(),
-                            in.getLong()));
-        }
-        List<Owner> refused = new ArrayList<>();
-        for (int left = isVersion1 ? 0 : in.getInt(); left > 0; left--) {
-            refused.add(new Owner(getId(in), getId(in)));
-        }
-        Owner owner = isVersion1 && (flags & OWNED) != 0 ? new Owner(getId(in), getId(in)) : null;
-        List<Leader> leaders = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            leaders.add(new Leader(getId(in), in.getInt(), in.getLong(), in.getInt(), in.getInt()));
-        }
+        List<Member> members = Body.list(isVersion1 ? 0 : in.getInt(), () -> member(in));
+        List<Owner> refused = Body.list(isVersion1 ? 0 : in.getInt(), () -> Owner.read(in));
+        Owner owner = isVersion1 && (flags & OWNED) != 0 ? Owner.read(in) : null;
+        List<Leader> leaders = Body.list(in.getInt(), () -> leader(in));
         SortedMap<Long, Chunk> backups = new TreeMap<>();
         for (int left = in.getInt(); left > 0; left--) {
             backups.put(in.getLong(), Chunk.read(in, 0));
@@ -286,31 +250,21 @@ public record Head(
             members.add(new Member(0, node, 0, Standing.CURRENT, -1, Roster.NO_PERIOD));
         }
         growing = isVersion1 && !backups.isEmpty() ? backups.lastKey() : growing;
-        return new Head(
-                use,
-                generation,
-                new Roster(members, refused, stamp),
-                leaders,
-                backups,
-                growing,
-                growth);
+        var roster = new Roster(members, refused, stamp);
+        return new Head(use, generation, roster, leaders, backups, growing, growth);
     }
 
-    private static void putId(ByteBuffer out, UUID id) {
-        out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+    private static Member member(ByteBuffer in) {
+        return new Member(
+                in.getLong(),
+                Owner.read(in),
+                in.getLong(),
+                STANDINGS.get(in.getInt()),
+                in.getLong(),
+                in.getLong());
     }
 
-    private static UUID getId(ByteBuffer in) {
-        return new UUID(in.getLong(), in.getLong());
-    }
-
-    private static ByteBuffer body(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).position(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(body(bytes));
-        return (int) crc.getValue();
+    private static Leader leader(ByteBuffer in) {
+        return new Leader(Body.id(in), in.getInt(), in.getLong(), in.getInt(), in.getInt());
     }
 }

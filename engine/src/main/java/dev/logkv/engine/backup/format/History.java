@@ -1,14 +1,11 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.tree.version.Version;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A gapless chain of log segments that ends at one backup. A store can be restored to any point in
@@ -25,15 +22,9 @@ public record History(StoredBackup head, List<StoredPart> parts, List<Base> base
      * A set of tables with exactly the operations that precede one part of the log.
      *
      * @param part the index of that part
-     * @param version the tables
-     * @param files the files that the version needs
+     * @param backup the backup that has the tables
      */
-    public record Base(int part, Version version, List<StoredFile> files) {}
-
-    /** Returns the maximal histories of the given backups, newest first. None contains another. */
-    public static List<History> all(List<StoredBackup> backups) {
-        return all(backups, ignored -> true);
-    }
+    public record Base(int part, StoredBackup backup) {}
 
     /**
      * Returns the maximal histories that end at selected backups, newest first.
@@ -57,30 +48,23 @@ public record History(StoredBackup head, List<StoredPart> parts, List<Base> base
                 all.stream().filter(backup -> backup.storeId().equals(head.storeId())).toList();
         Map<Long, List<StoredPart>> known = new HashMap<>();
         for (StoredBackup backup : backups.reversed()) {
-            backup.parts().forEach(part -> add(part, known));
+            for (StoredPart part : backup.parts()) {
+                known.computeIfAbsent(part.number(), _ -> new ArrayList<>()).add(part);
+            }
         }
         List<StoredPart> parts = new ArrayList<>();
         StoredPart first = head.parts().getLast();
         while (first != null) {
             parts.addFirst(first);
-            first = before(first, known.getOrDefault(first.begin().previousNumber(), List.of()));
+            List<StoredPart> before = known.getOrDefault(first.begin().previousNumber(), List.of());
+            first = before.stream().filter(first::continues).findFirst().orElse(null);
         }
         List<Base> bases = bases(parts, backups, head);
         int from = bases.getFirst().part();
         return new History(
                 head,
                 List.copyOf(parts.subList(from, parts.size())),
-                bases.stream()
-                        .map(base -> new Base(base.part() - from, base.version(), base.files()))
-                        .toList());
-    }
-
-    private static void add(StoredPart part, Map<Long, List<StoredPart>> known) {
-        known.computeIfAbsent(part.number(), ignored -> new ArrayList<>()).add(part);
-    }
-
-    private static @Nullable StoredPart before(StoredPart part, Collection<StoredPart> known) {
-        return known.stream().filter(part::continues).findFirst().orElse(null);
+                bases.stream().map(base -> new Base(base.part() - from, base.backup())).toList());
     }
 
     /**
@@ -95,7 +79,7 @@ public record History(StoredBackup head, List<StoredPart> parts, List<Base> base
             for (StoredBackup backup : backups) {
                 if (backup.version().log().equals(begin)
                         && hasSameLoad(backup, parts.get(i), head)) {
-                    bases.add(new Base(i, backup.version(), backup.files()));
+                    bases.add(new Base(i, backup));
                 }
             }
         }

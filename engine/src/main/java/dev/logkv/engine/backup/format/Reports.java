@@ -4,7 +4,6 @@ import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.Roster.Standing;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,19 +11,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
-/** Converts the contents of a repository to the result types of the public API. */
+/** Converts the contents of a repository to the results and the errors of the public API. */
 public final class Reports {
 
     private Reports() {}
-
-    public static Backup.Created created(
-            StoredBackup made, long newBytes, long sharedBytes, Duration took) {
-        Instant last = Instant.ofEpochMilli(made.lastMillis());
-        return new Backup.Created(
-                made.number(), made.sequence(), last, newBytes, sharedBytes, took);
-    }
 
     public static Backup.Listing listing(RepositoryListing contents) {
         Map<Long, Integer> stores = new HashMap<>();
@@ -94,23 +85,20 @@ public final class Reports {
 
     /** Describes a dispute between members, and how to settle it. */
     public static String dispute(RepositoryListing contents, List<Member> parties) {
+        List<String> texts = parties.stream().map(member -> text(contents, member)).toList();
         return "the backups have diverged, because clients have written to several copies of the store: %s. Each is still backed up, but a restore needs --line (Backup.inLine). To keep one and refuse the others, run 'logkv backup DIR REPOSITORY --adopt' (Backup.adopting) with the directory of its store or of any of its nodes; it may keep running"
-                .formatted(
-                        parties.stream()
-                                .map(member -> text(contents, member))
-                                .collect(Collectors.joining("; ")));
+                .formatted(String.join("; ", texts));
     }
 
     /** Names a member's timeline, host and last write. */
     public static String text(RepositoryListing contents, Member member) {
-        return contents.tip(member)
-                .map(last ->
-                        "timeline %s, from %s, last backed-up write at %s"
-                                .formatted(
-                                        contents.timeline(last).line(),
-                                        last.lineage().location().text(),
-                                        Instant.ofEpochMilli(last.lastMillis())))
-                .orElse("a store that has no backup here");
+        StoredBackup last = contents.tip(member).orElse(null);
+        if (last == null) {
+            return "a store that has no backup here";
+        }
+        Instant time = Instant.ofEpochMilli(last.lastMillis());
+        return "timeline %s, from %s, last backed-up write at %s"
+                .formatted(contents.timeline(last).line(), last.lineage().location().text(), time);
     }
 
     /** Returns the backups whose {@code .backup} file is corrupt. */
@@ -124,5 +112,18 @@ public final class Reports {
             LogKVException.Corruption damage, Collection<Long> backups) {
         return new Backup.Problem(
                 damage.file(), damage.offset(), damage.problem(), List.copyOf(backups));
+    }
+
+    /** Returns the error for a file whose first bytes do not have their checksum or digest. */
+    public static LogKVException.Corruption mismatch(String file, long bytes) {
+        return new LogKVException.Corruption(
+                file, 0, "checksum mismatch in the bytes up to offset " + bytes);
+    }
+
+    /** Appends advice to an error. */
+    public static LogKVException.Corruption advised(
+            LogKVException.Corruption damage, String advice) {
+        return new LogKVException.Corruption(
+                damage.file(), damage.offset(), damage.problem() + advice);
     }
 }

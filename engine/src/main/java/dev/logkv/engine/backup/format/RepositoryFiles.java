@@ -1,7 +1,7 @@
 package dev.logkv.engine.backup.format;
 
 import dev.logkv.engine.base.encoding.NumberedName;
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,14 +55,7 @@ public final class RepositoryFiles {
      * @param name the file's name in the store
      */
     public static String wholeName(String name, long bytes, int checksum) {
-        int dot = name.indexOf('.');
-        return String.format(
-                Locale.ROOT,
-                "%s-%d-%08x%s",
-                name.substring(0, dot),
-                bytes,
-                checksum,
-                name.substring(dot));
+        return name.replace(".", "-" + bytes + "-" + HexFormat.of().toHexDigits(checksum) + ".");
     }
 
     /** Returns whether an object is a chunk with the metadata of a backup. */

@@ -5,6 +5,7 @@ import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.TableMeta;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -70,12 +71,8 @@ public record RepositoryListing(
             SortedMap<Long, LogKVException.Corruption> damaged,
             Roster roster) {
         List<Series> series = Series.all(backups);
-        return new RepositoryListing(
-                backups,
-                Timeline.all(backups),
-                series,
-                damaged,
-                roster.isKnown() ? roster : Roster.of(series));
+        Roster known = roster.isKnown() ? roster : Roster.of(series);
+        return new RepositoryListing(backups, Timeline.all(backups), series, damaged, known);
     }
 
     /** Returns this listing with a head's roster, unless that is unknown. */
@@ -86,22 +83,16 @@ public record RepositoryListing(
 
     /** Returns this listing without the backups after one. */
     public RepositoryListing upTo(StoredBackup last) {
-        return of(
-                backups.stream().filter(backup -> backup.number() <= last.number()).toList(),
-                damaged,
-                roster);
+        return of(backups.subList(0, backups.indexOf(last) + 1), damaged, roster);
     }
 
     /** Returns this listing with a backup added or replaced. */
     public RepositoryListing with(StoredBackup backup) {
-        return of(
-                Stream.concat(
-                                backups.stream().filter(other -> other.number() != backup.number()),
-                                Stream.of(backup))
-                        .sorted(Comparator.comparingLong(StoredBackup::number))
-                        .toList(),
-                damaged,
-                roster);
+        List<StoredBackup> all = new ArrayList<>(backups);
+        all.removeIf(other -> other.number() == backup.number());
+        all.add(backup);
+        all.sort(Comparator.comparingLong(StoredBackup::number));
+        return of(List.copyOf(all), damaged, roster);
     }
 
     /** Returns whether there is no backup, not even a corrupt one. */

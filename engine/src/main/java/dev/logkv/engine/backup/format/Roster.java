@@ -64,6 +64,11 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
             return new Member(series, id, place, standing, other, keptMillis);
         }
 
+        /** Returns this member as another store, or as the same one at another place. */
+        public Member at(Head.Owner other, long otherPlace) {
+            return new Member(series, other, otherPlace, standing, sequence, keptMillis);
+        }
+
         public Member keeping(long millis) {
             return new Member(series, id, place, standing, sequence, millis);
         }
@@ -74,25 +79,24 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
         List<Series> tips =
                 all.stream().filter(one -> all.stream().noneMatch(one::precedes)).toList();
         Standing ofTips = tips.size() == 1 ? Standing.CURRENT : Standing.DIVERGED;
-        Roster roster = EMPTY;
-        for (Series series :
-                all.stream()
-                        .sorted(Comparator.comparingLong(one -> one.newest().number()))
-                        .toList()) {
-            StoredBackup last = series.newest();
-            Standing standing = tips.contains(series) ? ofTips : Standing.BEHIND;
-            roster =
-                    new Roster(roster.members, List.of(), last.fingerprint())
-                            .claimedBy(
-                                    new Member(
-                                            series.first(),
-                                            last.owner(),
-                                            last.lineage().location().hash(),
-                                            standing,
-                                            last.sequence(),
-                                            NO_PERIOD));
+        List<Member> members = new ArrayList<>();
+        int stamp = 0;
+        Comparator<Series> age = Comparator.comparingLong(one -> one.newest().number());
+        for (Series one : all.stream().sorted(age).toList()) {
+            StoredBackup last = one.newest();
+            Standing standing = tips.contains(one) ? ofTips : Standing.BEHIND;
+            long place = last.lineage().location().hash();
+            members.add(
+                    new Member(
+                            one.first(),
+                            last.owner(),
+                            place,
+                            standing,
+                            last.sequence(),
+                            NO_PERIOD));
+            stamp = last.fingerprint();
         }
-        return roster;
+        return new Roster(members, List.of(), stamp);
     }
 
     /** Returns false for a head of version 1, which names at most the node that uploads. */
@@ -103,6 +107,11 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
     /** Returns the member that has claimed the repository last. */
     public Optional<Member> holder() {
         return members.reversed().stream().findFirst();
+    }
+
+    /** Returns whether the last claim was that of another member. */
+    public boolean hasOtherHolder(long series) {
+        return !members.isEmpty() && members.getLast().series != series;
     }
 
     public Optional<Member> member(long series) {
@@ -148,16 +157,12 @@ public record Roster(List<Member> members, List<Head.Owner> refused, int stamp) 
         UnaryOperator<Member> change =
                 member -> {
                     if (member.series == writer.series) {
-                        return writer.as(writer.isCurrent() ? Standing.CURRENT : Standing.DIVERGED);
-                    } else if (writer.isCurrent()) {
-                        return member.as(Standing.BEHIND);
+                        return writer.isCurrent() ? writer : writer.as(Standing.DIVERGED);
+                    } else if (!writer.isCurrent() && !member.isCurrent()) {
+                        return member;
                     }
-                    return member.isCurrent()
-                            ? member.as(
-                                    member.equals(current.getLast())
-                                            ? Standing.DIVERGED
-                                            : Standing.BEHIND)
-                            : member;
+                    boolean diverges = !writer.isCurrent() && member.equals(current.getLast());
+                    return member.as(diverges ? Standing.DIVERGED : Standing.BEHIND);
                 };
         return new Roster(map(change).members, refused, nextStamp(writer));
     }

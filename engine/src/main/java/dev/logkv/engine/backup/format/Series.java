@@ -35,13 +35,12 @@ public record Series(long first, List<StoredBackup> backups) {
         }
         SortedMap<Long, Series> all = new TreeMap<>();
         for (StoredBackup backup : backups) {
-            long own =
-                    backup.lineage().series() > 0
-                            ? backup.lineage().series()
-                            : ofTimeline.computeIfAbsent(
-                                    backup.timeline(), ignored -> backup.number());
-            all.computeIfAbsent(
-                            Math.max(own, adopting), first -> new Series(first, new ArrayList<>()))
+            long own = backup.lineage().series();
+            own =
+                    own > 0
+                            ? own
+                            : ofTimeline.computeIfAbsent(backup.timeline(), _ -> backup.number());
+            all.computeIfAbsent(Math.max(own, adopting), id -> new Series(id, new ArrayList<>()))
                     .backups
                     .add(backup);
         }

@@ -5,7 +5,6 @@ import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.tree.version.Run;
 import dev.logkv.engine.tree.version.StoreIds;
 import dev.logkv.engine.tree.version.Version;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,18 +77,20 @@ public record StoredBackup(
 
     /** Returns a copy of this backup with an equal list of files and equal runs. */
     public StoredBackup withFiles(List<StoredFile> equal, List<Run> runs) {
+        var same =
+                new Version(
+                        version.log(),
+                        version.nextNumber(),
+                        runs,
+                        version.segments(),
+                        version.branch());
         return new StoredBackup(
                 number,
                 storeId,
                 hashSeed,
                 madeMillis,
                 heldBytes,
-                new Version(
-                        version.log(),
-                        version.nextNumber(),
-                        runs,
-                        version.segments(),
-                        version.branch()),
+                same,
                 equal,
                 parts,
                 lineage,
@@ -128,7 +129,7 @@ public record StoredBackup(
 
     /** Returns all referenced files, including the parts that connect to earlier backups. */
     public Stream<StoredFile> references() {
-        return Stream.concat(files.stream(), parts.stream().map(StoredPart::file));
+        return filesWith(parts).stream();
     }
 
     /** Returns the position at which the store's log continues after this backup. */
@@ -167,9 +168,12 @@ public record StoredBackup(
 
     /** Returns the files needed to restore the state at the end of this backup. */
     public List<StoredFile> allFiles() {
-        List<StoredFile> all = new ArrayList<>(files);
-        log().forEach(part -> all.add(part.file()));
-        return all;
+        return filesWith(log());
+    }
+
+    /** Returns the tables and value segments, and the files of some parts of the log. */
+    public List<StoredFile> filesWith(List<StoredPart> log) {
+        return Stream.concat(files.stream(), log.stream().map(StoredPart::file)).toList();
     }
 
     /** Returns the total size of {@link #allFiles}, including files shared with other backups. */
@@ -180,8 +184,7 @@ public record StoredBackup(
     /** Returns the total referenced size of the files in {@link #references}. */
     public long namedBytes() {
         Map<String, Long> named = new HashMap<>();
-        files.forEach(file -> named.merge(file.name(), file.bytes(), Math::max));
-        parts.forEach(part -> named.merge(part.file().name(), part.file().bytes(), Math::max));
+        references().forEach(file -> named.merge(file.name(), file.bytes(), Math::max));
         return named.values().stream().mapToLong(Long::longValue).sum();
     }
 

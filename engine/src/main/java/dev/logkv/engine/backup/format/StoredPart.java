@@ -27,10 +27,16 @@ public record StoredPart(
     /** Returns whether this part follows another without a gap. */
     boolean continues(StoredPart before) {
         return before.number() < number()
-                && begin.previousNumber() == before.number()
-                && begin.previousBytes() == before.file.bytes()
-                && begin.previousChecksum() == before.lastChecksum
+                && before.meets(begin)
                 && begin.firstSequence() == before.nextSequence;
+    }
+
+    /** Returns whether a segment starts where this part starts, or where it ends. */
+    public boolean meets(LogAnchor start) {
+        return begin.equals(start)
+                || (start.previousNumber() == number()
+                        && start.previousBytes() == file.bytes()
+                        && start.previousChecksum() == lastChecksum);
     }
 
     /** Returns whether another part is a prefix of this one, or equal to it. */

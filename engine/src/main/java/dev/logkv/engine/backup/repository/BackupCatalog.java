@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -102,8 +101,7 @@ public final class BackupCatalog {
                 return found.head();
             }
         }
-        throw new IOException(
-                "the repository's head (its list of backups) changes too often to be read; try again");
+        throw HeadChain.unreadable();
     }
 
     /** Returns why the last {@link #load} has had to rebuild the head, or null if it has not. */
@@ -126,10 +124,8 @@ public final class BackupCatalog {
         if (!head.backups().isEmpty()) {
             fetch(name(head.backups().lastEntry()), newest).run();
         }
-        return newest.build().backups().stream()
-                .mapToLong(StoredBackup::madeMillis)
-                .max()
-                .orElse(0);
+        List<StoredBackup> found = newest.build().backups();
+        return found.isEmpty() ? 0 : found.getLast().madeMillis();
     }
 
     /** Returns the head with the changes that wait for the next commit. */
@@ -181,16 +177,16 @@ public final class BackupCatalog {
         Set<String> names = chunks();
         decoded.keySet().retainAll(names);
         var listing = new RepositoryListing.Builder();
-        try (Transfers transfers = store.transfers(ProgressCounter.none())) {
+        try (Job job = new Job(store, ProgressCounter.none())) {
             for (String name : names) {
                 StoredBackup known = decoded.get(name);
                 if (known != null) {
                     decoded.put(name, listing.add(known));
                 } else {
-                    transfers.submit(() -> fetch(name, listing), Runnable::run);
+                    job.submit(() -> fetch(name, listing), Runnable::run);
                 }
             }
-            transfers.finish();
+            job.finish();
         }
         if (headless == null && noteDiscarded(listing.build().damaged().keySet())) {
             return listing();
@@ -243,15 +239,9 @@ public final class BackupCatalog {
      * the head records no such log, or the backup's metadata is unreadable.
      */
     private @Nullable StoredBackup grown(Head head) {
+        Chunk chunk = head.growth().length == 0 ? null : head.backups().get(head.growing());
         StoredBackup base =
-                head.growth().length == 0
-                        ? null
-                        : decoded.get(
-                                name(
-                                        Map.entry(
-                                                head.growing(),
-                                                Objects.requireNonNull(
-                                                        head.backups().get(head.growing())))));
+                chunk == null ? null : decoded.get(name(Map.entry(head.growing(), chunk)));
         return base == null ? null : BackupFormat.withGrowth(base, head.growth());
     }
 
@@ -300,6 +290,7 @@ public final class BackupCatalog {
             store.storage().put(backup.name(), BackupFormat.toBytes(backup));
             return;
         }
+
         Head head = head().with(roster);
         if (backup.number() == head.growing()) {
             commit(head.with(head.backups(), head.growing(), BackupFormat.growthBytes(backup)));
@@ -312,10 +303,6 @@ public final class BackupCatalog {
         }
         backups.put(backup.number(), upload(backup));
         commit(head.with(backups, isTip ? backup.number() : head.growing(), new byte[0]));
-    }
-
-    void put(Roster roster) throws IOException {
-        commit(head().with(roster));
     }
 
     /**
@@ -348,11 +335,12 @@ public final class BackupCatalog {
     }
 
     void remove(List<Long> numbers) throws IOException {
+
         if (hasFiles()) {
             store.storage().delete(numbers.stream().map(RepositoryFiles::backupName).toList());
-            return;
+        } else {
+            commit(head().without(numbers));
         }
-        commit(head().without(numbers));
     }
 
     /**
@@ -383,12 +371,9 @@ public final class BackupCatalog {
             return false;
         }
         // Another writer may have discarded backups whose metadata is still cached here.
-        var ignored =
-                noteDiscarded(
-                        head().backups().entrySet().stream()
-                                .filter(backup -> !store.isListed(name(backup)))
-                                .map(Map.Entry::getKey)
-                                .toList());
+        SortedMap<Long, Chunk> unlisted = new TreeMap<>(head().backups());
+        unlisted.entrySet().removeIf(backup -> store.isListed(name(backup)));
+        var _ = noteDiscarded(unlisted.keySet());
         if (!discarded.isEmpty()) {
             commit(head());
         }
@@ -398,9 +383,11 @@ public final class BackupCatalog {
         return true;
     }
 
-    /** Commits the same head again, which shows that the writer is alive. */
-    void beat() throws IOException {
-        commit(head());
+    /**
+     * Commits the head with a roster. Even without a change, that shows that the writer is alive.
+     */
+    void put(Roster roster) throws IOException {
+        commit(head().with(roster));
     }
 
     /**
@@ -427,9 +414,7 @@ public final class BackupCatalog {
 
     /** Returns the objects that the catalog itself needs. */
     Stream<String> objects() {
-        return hasFiles()
-                ? head().backups().keySet().stream().map(RepositoryFiles::backupName)
-                : chunks().stream();
+        return chunks().stream().map(name -> hasFiles() ? Chunk.storeName(name) : name);
     }
 
     private Set<String> chunks() {

@@ -6,11 +6,12 @@ import dev.logkv.engine.backup.format.Roster;
 import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.Roster.Standing;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,43 +31,33 @@ public record ClusterChoice(@Nullable UUID cluster, int laterStamps) {
      */
     public static ClusterChoice of(RepositoryPaths root, int line) throws IOException {
         List<Roster> later = root.laterRosters();
-        try (Repository first = root.shard(0).open()) {
+        try (Repository first = root.shard(0).open(false)) {
             RepositoryListing contents = first.contents();
-            List<Member> members = contents.roster().members().reversed();
-            Function<Member, List<Standing>> standings =
-                    member ->
-                            Stream.concat(
-                                            Stream.of(member),
-                                            later.stream()
-                                                    .flatMap(roster ->
-                                                            roster
-                                                                    .member(member.id().storeId())
-                                                                    .stream()))
-                                    .map(Member::standing)
-                                    .toList();
-            List<Member> fit =
-                    members.stream()
-                            .filter(member ->
-                                    line > 0
-                                            ? contents.of(member.series()).stream()
-                                                    .anyMatch(contents.timeline(line)::has)
-                                            : standings.apply(member).stream()
-                                                    .allMatch(Standing.CURRENT::equals))
-                            .toList();
+            List<Member> fit = new ArrayList<>();
+            List<Member> parties = new ArrayList<>();
+            for (Member member : contents.roster().members()) {
+                Set<Standing> standings = EnumSet.of(member.standing());
+                for (Roster roster : later) {
+                    roster.member(member.id().storeId())
+                            .map(Member::standing)
+                            .ifPresent(standings::add);
+                }
+                if (line > 0
+                        ? contents.of(member.series()).stream()
+                                .anyMatch(contents.timeline(line)::has)
+                        : standings.equals(Set.of(Standing.CURRENT))) {
+                    fit.addFirst(member);
+                }
+                if (!standings.equals(Set.of(Standing.BEHIND))) {
+                    parties.add(member);
+                }
+            }
             if (fit.isEmpty() && line > 0) {
                 throw new IllegalArgumentException(
                         "the cluster of timeline %s has been refused; restore each shards/N by itself"
                                 .formatted(line));
-            } else if (fit.isEmpty() && !members.isEmpty()) {
-                throw new IllegalArgumentException(
-                        Reports.dispute(
-                                contents,
-                                members.stream()
-                                        .filter(member ->
-                                                !standings.apply(member).stream()
-                                                        .allMatch(Standing.BEHIND::equals))
-                                        .toList()
-                                        .reversed()));
+            } else if (fit.isEmpty() && !contents.roster().members().isEmpty()) {
+                throw new IllegalArgumentException(Reports.dispute(contents, parties));
             }
             UUID cluster =
                     fit.stream()

@@ -1,5 +1,6 @@
 package dev.logkv.engine.backup.repository;
 
+import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredPart;
@@ -24,7 +25,7 @@ enum Continuity {
     BROKEN;
 
     /** Compares a store with the end of a backup. Engine threads only. */
-    static Continuity of(StoredBackup backup, StoredState state) throws IOException {
+    static Continuity of(StoredBackup backup, StoredState state) {
         if (!backup.isOf(state) || state.nextSequence() <= backup.sequence()) {
             return BROKEN;
         }
@@ -39,14 +40,19 @@ enum Continuity {
         return parts.getFirst().header().number() > end.number() ? ASSUMED : BROKEN;
     }
 
-    private static boolean beginsWith(LogPart part, StoredPart end) throws IOException {
+    private static boolean beginsWith(LogPart part, StoredPart end) {
         long bytes = end.file().bytes();
         if (!LogAnchor.at(part.header()).equals(end.begin()) || part.usedBytes() < bytes) {
             return false;
         }
-        // The header of an empty segment may not be in its file yet.
-        return bytes == SegmentHeader.BYTES
-                || (part.header().createdMillis() == end.createdMillis()
-                        && ByteSource.of(part.file()).matches(end.file()));
+        if (bytes == SegmentHeader.BYTES) {
+            return true; // the header of an empty segment may not be in its file yet
+        }
+        try {
+            ByteSource.of(part.file()).check(end.file());
+            return part.header().createdMillis() == end.createdMillis();
+        } catch (IOException | LogKVException.Corruption different) {
+            return false;
+        }
     }
 }

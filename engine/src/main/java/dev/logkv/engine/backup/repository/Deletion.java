@@ -64,7 +64,7 @@ public final class Deletion implements Job.Task {
 
     /** Lists the obsolete objects. */
     @Override
-    public Job.Task run(Transfers transfers) throws IOException {
+    public Job.Task run(Job job) throws IOException {
         long obsoleteBefore = repository.catalog().chain().number();
         head = obsoleteBefore;
         count.set(0);
@@ -81,12 +81,12 @@ public final class Deletion implements Job.Task {
         if (objects.isLocal()) {
             objects.names("").stream().filter(isUnused).forEach(unused::add);
         } else {
-            objects.refresh(transfers, isUnused, unused::addAll);
+            objects.refresh(job, isUnused, unused::addAll);
         }
-        return Job.afterRequests(ignored -> delete(transfers, unused));
+        return Job.afterRequests(ignored -> delete(job, unused));
     }
 
-    private Job.@Nullable Task delete(Transfers transfers, Set<String> found) throws IOException {
+    private Job.@Nullable Task delete(Job job, Set<String> found) throws IOException {
         // Keep the chunks that were appended to the newest backup during the listing.
         repository.referencedNames().forEach(found::remove);
         if (!hasSpared) {
@@ -96,7 +96,9 @@ public final class Deletion implements Job.Task {
         if (!found.isEmpty() && !objects.isLocal()) {
             if (hasSpared && !isUrgent) {
                 // A new generation would make the spared chunks useless.
-                found.removeIf(repository::isOfThisGeneration);
+                long current = repository.catalog().chain().head().generation();
+                found.removeIf(
+                        name -> Chunk.isName(name) && Chunk.named(name, 0).generation() >= current);
             } else if (hasSpared || !repository.tryCommit(repository.catalog()::endGeneration)) {
                 deleteWithinGeneration(List.copyOf(found));
                 return finishOrListAgain();
@@ -106,7 +108,7 @@ public final class Deletion implements Job.Task {
         if (!unused.isEmpty()) {
             repository.forgetFiles();
             long size = unused.stream().mapToLong(objects::forget).sum();
-            Transfers.Sink<Boolean> outcome =
+            Job.Sink<Boolean> outcome =
                     isDeleted -> {
                         bytes += isDeleted ? size : 0;
                         hasFailed = !isDeleted;
@@ -114,7 +116,7 @@ public final class Deletion implements Job.Task {
             if (objects.isLocal()) {
                 outcome.accept(objects.tryDelete(unused));
             } else {
-                transfers.submit(() -> objects.tryDelete(unused), outcome);
+                job.submit(() -> objects.tryDelete(unused), outcome);
             }
         }
         return Job.afterRequests(ignored -> finishOrListAgain());

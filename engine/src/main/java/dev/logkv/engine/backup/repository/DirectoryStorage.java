@@ -3,12 +3,10 @@ package dev.logkv.engine.backup.repository;
 import dev.logkv.BackupStorage;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.RepositoryFiles;
-import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,18 +22,7 @@ public record DirectoryStorage(Directory directory) implements BackupStorage {
 
     @Override
     public void put(String name, byte[] content) throws IOException {
-        String unfinished = RepositoryFiles.unfinishedName(name);
-        try {
-            try (StoreFile file = directory.create(unfinished)) {
-                file.write(0, MemorySegment.ofArray(content));
-                file.fsync();
-            }
-            directory.rename(unfinished, name);
-        } catch (Throwable failure) {
-            Cleanup.after(failure, () -> directory.deleteIfPresent(unfinished));
-            throw failure;
-        }
-        directory.sync();
+        directory.replace(name, RepositoryFiles.unfinishedName(name), content);
     }
 
     @Override

@@ -1,53 +1,44 @@
 package dev.logkv.engine.backup.repository;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.backup.format.ByteSource;
-import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.History;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
 
 /**
  * The requirements that backups place on one object in the repository.
  *
- * @param prefixes the referenced prefixes of a file that is not in chunks
- * @param chunkBytes the size of a chunk, or 0
+ * @param file the file that the object is a chunk of. For a file that is not in chunks, its longest
+ *     referenced prefix, whose checksum covers the others
+ * @param bytes the number of bytes that backups refer to
  * @param backups the numbers of the backups that cannot be restored without the object. If empty,
  *     it only serves points in time between backups
  */
-public record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSet<Long> backups) {
+public record FileRequirement(StoredFile file, long bytes, SortedSet<Long> backups) {
 
     /** Returns the requirements of all backups, by object name. */
     public static SortedMap<String, FileRequirement> ofAll(List<StoredBackup> backups) {
         SortedMap<String, FileRequirement> needs = new TreeMap<>();
-        usersOf(backups)
-                .forEach((file, users) -> {
-                    if (file.chunks().isEmpty()) {
-                        needs.merge(
-                                file.name(),
-                                new FileRequirement(Set.of(file), 0, users),
-                                FileRequirement::and);
-                    }
-                    for (Chunk chunk : file.chunks()) {
-                        needs.merge(
-                                chunk.name(file.name()),
-                                new FileRequirement(Set.of(), chunk.bytes(), users),
-                                FileRequirement::and);
-                    }
-                });
+        for (Map.Entry<StoredFile, SortedSet<Long>> used : usersOf(backups).entrySet()) {
+            StoredFile file = used.getKey();
+            List<String> names = file.objects();
+            for (int i = 0; i < names.size(); i++) {
+                long bytes = file.chunks().isEmpty() ? file.bytes() : file.chunks().get(i).bytes();
+                needs.merge(
+                        names.get(i),
+                        new FileRequirement(file, bytes, used.getValue()),
+                        FileRequirement::and);
+            }
+        }
         return needs;
     }
 
@@ -58,59 +49,35 @@ public record FileRequirement(Set<StoredFile> prefixes, int chunkBytes, SortedSe
     public static Map<StoredFile, SortedSet<Long>> usersOf(List<StoredBackup> backups) {
         Map<StoredFile, SortedSet<Long>> users = new HashMap<>();
         for (StoredBackup backup : backups) {
-            backup.allFiles()
-                    .forEach(file ->
-                            users.computeIfAbsent(file, ignored -> new TreeSet<>())
-                                    .add(backup.number()));
+            for (StoredFile file : backup.allFiles()) {
+                users.computeIfAbsent(file, _ -> new TreeSet<>()).add(backup.number());
+            }
         }
-        for (History history : History.all(backups)) {
+        for (History history : History.all(backups, _ -> true)) {
             history.parts().forEach(part -> users.putIfAbsent(part.file(), new TreeSet<>()));
         }
         return users;
     }
 
     private FileRequirement and(FileRequirement other) {
-        var both = new FileRequirement(new HashSet<>(prefixes), chunkBytes, new TreeSet<>(backups));
-        both.prefixes.addAll(other.prefixes);
+        FileRequirement longer = bytes < other.bytes ? other : this;
+        var both = new FileRequirement(longer.file, longer.bytes, new TreeSet<>(backups));
         both.backups.addAll(other.backups);
         return both;
-    }
-
-    /** Returns the number of bytes that backups refer to. */
-    public long bytes() {
-        return prefixes.stream().mapToLong(StoredFile::bytes).max().orElse(chunkBytes);
     }
 
     /** Reads the object, and returns its corruption, if any. */
     public Optional<LogKVException.Corruption> check(ObjectStore objects, String name)
             throws IOException {
         try {
-            if (prefixes.isEmpty()) {
-                objects.read(name);
+            if (file.chunks().isEmpty()) {
+                objects.unchunked(name).check(file);
             } else {
-                checkPrefixes(objects.unchunked(name));
+                objects.read(name);
             }
             return Optional.empty();
         } catch (LogKVException.Corruption problem) {
             return Optional.of(problem);
-        }
-    }
-
-    private void checkPrefixes(ByteSource file) throws IOException {
-        CRC32C checksum = new CRC32C();
-        long checked = 0;
-        for (StoredFile prefix :
-                prefixes.stream().sorted(Comparator.comparingLong(StoredFile::bytes)).toList()) {
-            for (long at = checked; at < prefix.bytes(); at += Chunk.BYTES_MAX) {
-                checksum.update(file.read(at, Chunk.bytesAt(at, prefix.bytes())));
-            }
-            if ((int) checksum.getValue() != prefix.checksum()) {
-                throw new LogKVException.Corruption(
-                        prefix.name(),
-                        checked,
-                        "checksum mismatch in the bytes up to offset " + prefix.bytes());
-            }
-            checked = prefix.bytes();
         }
     }
 }

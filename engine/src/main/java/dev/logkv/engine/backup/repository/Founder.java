@@ -23,16 +23,14 @@ final class Founder {
     /** Opens the store's repository to watch its writer, or returns null if there is none. */
     static @Nullable Repository open(RepositoryPaths root) throws IOException {
         Repository repository = root.openIfPresent(false);
-        try {
-            if (repository != null && repository.objects().isLocal()) {
-                repository.close();
-                return root.openLocked();
-            }
+        if (repository == null || !repository.objects().isLocal()) {
             return repository;
+        }
+        try {
+            repository.close();
+            return root.openLocked(_ -> {});
         } catch (LogKVException.Locked running) {
-            Repository locked = root.open();
-            locked.noteLock();
-            return locked;
+            return root.open(false).noteLock();
         }
     }
 
@@ -60,7 +58,7 @@ final class Founder {
             throws IOException {
         Head first = root.shard(0).head();
         Member founder = first.founder().orElse(null);
-        if (first.leader().isEmpty() || (founder != null && first.roster().members().size() == 1)) {
+        if (first.leader().isEmpty() || first.hasOnlyFounder()) {
             return false;
         } else if (founder == null || !(isMember || adopts)) {
             throw refusal(root);

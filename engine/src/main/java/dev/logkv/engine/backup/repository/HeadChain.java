@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,8 @@ public final class HeadChain {
     }
 
     /**
-     * Writes and deletes an object of the head's size, and returns its age. It fences nobody off.
+     * Writes and deletes an object of the head's size, and returns its age. Unlike a commit, this
+     * does not disturb a running writer.
      */
     long probe() throws IOException {
         storage.put(PROBE, current.stored);
@@ -182,7 +184,11 @@ public final class HeadChain {
                 return true;
             }
         }
-        throw new IOException(
+        throw unreadable();
+    }
+
+    static IOException unreadable() {
+        return new IOException(
                 "the repository's head (its list of backups) changes too often to be read; try again");
     }
 
@@ -223,12 +229,9 @@ public final class HeadChain {
      *     gets a number above those of the lost heads
      */
     boolean claim(Head head, boolean wasLost) throws IOException {
-        Link next =
-                link(
-                        current.number == 0 && wasLost
-                                ? hinted + 2 * HINT_COMMITS
-                                : current.number + 1,
-                        head);
+        long number =
+                current.number == 0 && wasLost ? hinted + 2 * HINT_COMMITS : current.number + 1;
+        Link next = link(number, head);
         if (!create(next)) {
             return false;
         }
@@ -303,15 +306,11 @@ public final class HeadChain {
             throw e;
         }
         if (!exists(current, IDENTITY_BYTES)) {
-            if (!objects.names(Head.PREFIX).stream()
-                    .filter(Head::isName)
-                    .allMatch(next.name()::equals)) {
+            Stream<String> heads = objects.names(Head.PREFIX).stream().filter(Head::isName);
+            if (!heads.allMatch(next.name()::equals)) {
                 if (highestFrom(next.number) == next.number) {
-                    var ignored =
-                            objects.tryDelete(
-                                    // Deleted because this writer's higher-numbered head could hide
-                                    // the head of a new store.
-                                    List.of(next.name()));
+                    // This writer's higher-numbered head could hide the head of a new store.
+                    var _ = objects.tryDelete(List.of(next.name()));
                 }
                 throw fenced();
             }

@@ -4,6 +4,7 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.BackupFormat;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryFiles;
 import dev.logkv.engine.backup.format.StoredBackup;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,16 +62,12 @@ record HeadlessBackups(
                         .mapToLong(name -> Chunk.named(name, 1).generation())
                         .max()
                         .orElse(0);
-        return new HeadlessBackups(
-                store,
+        Head head =
                 Head.EMPTY
                         .with(newestChunks(store, names), 0, new byte[0])
-                        .inGeneration(store.isLocal() ? 0 : generation + GENERATION_GAP),
-                false,
-                corruption != null
-                        ? corruption
-                        : new LogKVException.Corruption(
-                                Head.PREFIX + "*", 0, "the file is missing"));
+                        .inGeneration(store.isLocal() ? 0 : generation + GENERATION_GAP);
+        var missing = new LogKVException.Corruption(Head.PREFIX + "*", 0, "the file is missing");
+        return new HeadlessBackups(store, head, false, corruption == null ? missing : corruption);
     }
 
     private static @Nullable HeadlessBackups ofFiles(ObjectStore store, List<String> files)
@@ -122,7 +120,7 @@ record HeadlessBackups(
 
     /** Reads the metadata of a backup, given the name of its chunk. */
     byte[] read(String chunk) throws IOException {
-        return hasFiles ? store.readWithoutDigest(file(chunk)) : store.read(chunk);
+        return hasFiles ? store.readWithoutDigest(Chunk.storeName(chunk)) : store.read(chunk);
     }
 
     /**
@@ -140,11 +138,8 @@ record HeadlessBackups(
         }
         // If nothing is readable, the encryption key may be wrong, so keep the existing head.
         if (loss != null && !isAnyReadable) {
-            throw new LogKVException.Corruption(
-                    loss.file(),
-                    loss.offset(),
-                    loss.problem()
-                            + ", and no backup can be read. Check the key, or use a new repository");
+            throw Reports.advised(
+                    loss, ", and no backup can be read. Check the key, or use a new repository");
         }
     }
 
@@ -155,20 +150,14 @@ record HeadlessBackups(
      */
     void finish() {
         if (hasFiles) {
-            var ignored =
-                    store.tryDelete(
-                            head.backups().keySet().stream()
-                                    .map(RepositoryFiles::backupName)
-                                    .toList());
+            Stream<String> files =
+                    head.backups().keySet().stream().map(RepositoryFiles::backupName);
+            var _ = store.tryDelete(files.toList());
         }
         if (loss != null) {
             store.warnings.add(
                     "the head of %s was rebuilt from its backups: %s"
                             .formatted(store.storage().location(), loss.getMessage()));
         }
-    }
-
-    private static String file(String chunk) {
-        return RepositoryFiles.backupName(RepositoryFiles.storeNumber(chunk));
     }
 }

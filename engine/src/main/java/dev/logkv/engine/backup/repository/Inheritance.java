@@ -1,12 +1,14 @@
 package dev.logkv.engine.backup.repository;
 
+import static dev.logkv.engine.backup.repository.RepositorySite.prefix;
+import static java.util.stream.Collectors.toSet;
+
 import dev.logkv.BackupStorage;
 import dev.logkv.engine.backup.format.StoredFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,15 +42,11 @@ public record Inheritance(
                 return null;
             }
             List<StoredFile> files = source.contents().backups().getLast().files();
+            Set<String> chunks =
+                    files.stream().flatMap(file -> file.objects().stream()).collect(toSet());
+            int child = shard.replica().identity().shard();
             return new Inheritance(
-                    root,
-                    parent.getAsInt(),
-                    shard.replica().identity().shard(),
-                    files,
-                    files.stream()
-                            .flatMap(file -> file.objects().stream())
-                            .collect(Collectors.toSet()),
-                    source.generation() + 1);
+                    root, parent.getAsInt(), child, files, chunks, source.generation() + 1);
         }
     }
 
@@ -57,10 +55,6 @@ public record Inheritance(
      * be uploaded instead.
      */
     boolean copy(String chunk) throws IOException {
-        return chunks.contains(chunk) && root.copy(path(parent, chunk), path(child, chunk));
-    }
-
-    private static String path(int shard, String chunk) {
-        return RepositorySite.SHARDS + "/" + shard + "/" + chunk;
+        return chunks.contains(chunk) && root.copy(prefix(parent) + chunk, prefix(child) + chunk);
     }
 }

@@ -27,9 +27,8 @@ public final class KnownFiles {
      * kept.
      */
     public void add(StoredFile file) {
-        List<StoredFile> others =
-                files.computeIfAbsent(
-                        RepositoryFiles.storeName(file.name()), ignored -> new ArrayList<>());
+        String name = RepositoryFiles.storeName(file.name());
+        List<StoredFile> others = files.computeIfAbsent(name, _ -> new ArrayList<>());
         if (RepositoryFiles.isLog(file.name())) {
             others.removeIf(
                     other -> other.name().equals(file.name()) && other.bytes() <= file.bytes());

@@ -6,8 +6,10 @@ import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.PackedChunks;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.Pace.Medium;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FullDevice;
 import dev.logkv.engine.base.task.Scheduler;
@@ -26,9 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,11 +88,7 @@ public final class ObjectStore {
         this.storage = storage;
         this.cipher = cipher;
         this.scheduler = scheduler;
-        uplink =
-                new Uplink(
-                        storage,
-                        scheduler,
-                        isLocal() ? Pace.Medium.DIRECTORY : Pace.Medium.OBJECT_STORE);
+        uplink = new Uplink(storage, scheduler, isLocal() ? Medium.DIRECTORY : Medium.OBJECT_STORE);
     }
 
     /** Returns whether a write has failed for lack of space, in a directory or an object store. */
@@ -115,10 +113,6 @@ public final class ObjectStore {
 
     public boolean isEncrypted() {
         return cipher != null;
-    }
-
-    public Transfers transfers(ProgressCounter progress) {
-        return new Transfers(scheduler, progress);
     }
 
     public Scheduler scheduler() {
@@ -178,8 +172,8 @@ public final class ObjectStore {
     }
 
     /** Lists the objects again. */
-    public void refresh(ProgressCounter progress) throws IOException {
-        try (var job = new Job(this, progress)) {
+    public void refresh() throws IOException {
+        try (var job = new Job(this, ProgressCounter.none())) {
             job.add(listing());
             job.finish();
         }
@@ -187,37 +181,37 @@ public final class ObjectStore {
 
     /** Returns a task that lists the objects again. */
     public Job.Task listing() {
-        return transfers -> {
-            refresh(transfers, ignored -> false, ignored -> {});
+        return job -> {
+            refresh(job, ignored -> false, ignored -> {});
             return Job.afterRequests(ignored -> null);
         };
     }
 
     /**
      * Starts to list the objects again. Chunks may be written meanwhile, but no other listing may
-     * run. Closing the transfers cancels the listing.
+     * run. Closing the job cancels the listing.
      *
      * @param isWanted selects the names for the sink; it runs on another thread
      */
-    void refresh(Transfers transfers, Predicate<String> isWanted, Transfers.Sink<List<String>> sink)
+    void refresh(Job job, Predicate<String> isWanted, Job.Sink<List<String>> sink)
             throws IOException {
-        transfers.submit(
+        var listed = new ObjectSizes();
+        List<String> wanted = new ArrayList<>();
+        ObjLongConsumer<String> visitor =
+                (name, bytes) -> {
+                    if (job.isClosed()) {
+                        throw new CancellationException();
+                    }
+                    listed.put(name, bytes);
+                    if (isWanted.test(name)) {
+                        wanted.add(name);
+                    }
+                };
+        job.submit(
                 () -> {
-                    var listed = new ObjectSizes();
-                    List<String> wanted = new ArrayList<>();
                     nextSizes = listed;
                     try {
-                        storage.list(
-                                "",
-                                (name, bytes) -> {
-                                    if (transfers.isClosed()) {
-                                        throw new CancellationException();
-                                    }
-                                    listed.put(name, bytes);
-                                    if (isWanted.test(name)) {
-                                        wanted.add(name);
-                                    }
-                                });
+                        storage.list("", visitor);
                         sizes = listed;
                     } finally {
                         nextSizes = sizes;
@@ -368,8 +362,7 @@ public final class ObjectStore {
         byte[] content = readWithoutDigest(name);
         // Decryption has authenticated the name, and with it the digest.
         if (cipher == null && !Chunk.hasDigest(name, digest(content))) {
-            throw new LogKVException.Corruption(
-                    name, 0, "checksum mismatch in the bytes up to offset " + content.length);
+            throw Reports.mismatch(name, content.length);
         }
         return content;
     }
@@ -396,28 +389,6 @@ public final class ObjectStore {
             }
             return content;
         };
-    }
-
-    /**
-     * Returns whether a file that is stored as a single object has the same first {@code bytes}
-     * bytes as a source. Updates the checksum with the matching bytes.
-     */
-    public boolean startsLike(
-            String name, ByteSource source, long bytes, CRC32C checksum, ProgressCounter progress)
-            throws IOException {
-        for (long at = 0; at < bytes; at += Chunk.BYTES_MAX) {
-            byte[] content = source.read(at, Chunk.bytesAt(at, bytes));
-            try {
-                if (!Arrays.equals(content, unchunked(name).read(at, content.length))) {
-                    return false;
-                }
-            } catch (LogKVException.Corruption unreadable) {
-                return false;
-            }
-            checksum.update(content);
-            progress.add(content.length);
-        }
-        return true;
     }
 
     private byte[] range(String name, long offset, int bytesMax) throws Failure {
@@ -472,12 +443,11 @@ public final class ObjectStore {
 
     /** Returns the error for a key on a plain repository, or for no key on an encrypted one. */
     IllegalArgumentException keyMismatch() {
-        return new IllegalArgumentException(
-                "the backups in "
-                        + storage.location()
-                        + (cipher == null
-                                ? " are encrypted; give their key with --backup-key-file (Backup.encrypted)"
-                                : " are not encrypted; omit the key, or use a new repository for encrypted ones"));
+        String problem =
+                cipher == null
+                        ? " are encrypted; give their key with --backup-key-file (Backup.encrypted)"
+                        : " are not encrypted; omit the key, or use a new repository for encrypted ones";
+        return new IllegalArgumentException("the backups in " + storage.location() + problem);
     }
 
     public long writtenBytes() {

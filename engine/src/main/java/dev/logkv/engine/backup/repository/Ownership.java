@@ -54,22 +54,23 @@ public record Ownership(
 
     /** Returns the member that a standalone store already is. */
     Optional<Member> known() {
-        Optional<Member> continued = continued();
-        Optional<Member> here = members().filter(this::isHere).findFirst();
-        // A store that has moved back here also continues the backups from its other place.
-        boolean isBack =
-                here.filter(member -> member.standing() == Standing.BEHIND).isPresent()
-                        && continued
-                                .filter(member ->
-                                        !isHere(member)
-                                                && (continuityOf(member) == Continuity.PROVEN
-                                                        || contents.tip(here.orElseThrow())
-                                                                .filter(tip ->
-                                                                        tip.lineage().isHostFixed())
-                                                                .isEmpty()))
-                                .isPresent();
-        return here.filter(_ -> !isBack)
+        return members()
+                .filter(this::isHere)
+                .findFirst()
+                .filter(here -> !hasMovedBack(here))
                 .or(() -> parent().filter(member -> !member.isCurrent()).map(this::inPlaceOf));
+    }
+
+    /**
+     * Returns whether the store was this member once, and continues the backups from another place.
+     */
+    private boolean hasMovedBack(Member here) {
+        Member other = continued().orElse(null);
+        return here.standing() == Standing.BEHIND
+                && other != null
+                && !isHere(other)
+                && (continuityOf(other) == Continuity.PROVEN
+                        || !hasTip(here, tip -> tip.lineage().isHostFixed()));
     }
 
     private boolean isHere(Member member) {
@@ -77,43 +78,37 @@ public record Ownership(
                 && member.id().equals(id)
                 && (contents.tip(member).isEmpty()
                         ? sequence >= member.sequence() && !wasRolledBack(member)
-                        : continuityOf(member) != Continuity.BROKEN);
+                        : continues(member));
     }
 
     /** Returns the member that this store is with other files, or at another place. */
     private Optional<Member> parent() {
         return continued()
                 .or(() -> withTip(this::isNextCheckpoint))
-                .or(() ->
-                        withTip(last ->
-                                isRepairOf(last)
-                                        && last.lineage()
-                                                .location()
-                                                .host()
-                                                .equals(location.host())))
+                .or(() -> withTip(last -> isRepairOf(last) && isOfThisHost(last)))
                 .or(() -> withTip(this::isRepairOf));
     }
 
     /** Returns the member with the newest backup that the store's log continues. */
     private Optional<Member> continued() {
         return members()
-                .filter(member ->
-                        switch (continuityOf(member)) {
-                            case PROVEN -> true;
-                            case BROKEN -> false;
-                            case ASSUMED ->
-                                    member.place() == location.hash()
-                                            || contents.tip(member)
-                                                    .map(tip -> tip.lineage().location())
-                                                    .filter(place ->
-                                                            !place.isKnown()
-                                                                    || place.mayBeSameDirectory(
-                                                                            location))
-                                                    .isPresent();
-                        })
+                .filter(this::continues)
+                .filter(member -> continuityOf(member) == Continuity.PROVEN || mayBeAt(member))
                 .max(
                         Comparator.comparingLong(
                                 member -> contents.tip(member).orElseThrow().number()));
+    }
+
+    /** Returns whether a member's backups may be from the store's directory. */
+    private boolean mayBeAt(Member member) {
+        Location place = contents.tip(member).orElseThrow().lineage().location();
+        return member.place() == location.hash()
+                || !place.isKnown()
+                || place.mayBeSameDirectory(location);
+    }
+
+    private boolean isOfThisHost(StoredBackup backup) {
+        return backup.lineage().location().host().equals(location.host());
     }
 
     /** Returns whether a backup and the store are unmodified checkpoints of a source, in order. */
@@ -131,17 +126,8 @@ public record Ownership(
     }
 
     private Member inPlaceOf(Member member) {
-        long accounted =
-                continuityOf(member) == Continuity.BROKEN
-                        ? -1
-                        : contents.tip(member).orElseThrow().sequence();
-        return new Member(
-                member.series(),
-                id,
-                location.hash(),
-                member.standing(),
-                accounted,
-                member.keptMillis());
+        long accounted = continues(member) ? contents.tip(member).orElseThrow().sequence() : -1;
+        return member.at(id, location.hash()).upTo(accounted);
     }
 
     /**
@@ -188,10 +174,8 @@ public record Ownership(
             return next(id).as(replacesCurrent ? Standing.CURRENT : Standing.BEHIND);
         } else if ((!hasBackups() && (isScheduled || isOriginal()))
                 || members()
-                        .anyMatch(member ->
-                                member.id().equals(id)
-                                        && (member.place() == location.hash()
-                                                || continuityOf(member) != Continuity.BROKEN))) {
+                        .filter(member -> member.id().equals(id))
+                        .anyMatch(member -> here.contains(member) || continues(member))) {
             return next(id).as(Standing.BEHIND);
         }
         throw refusal();
@@ -208,19 +192,13 @@ public record Ownership(
         int stamp = contents.roster().stamp();
         return isRestoredAt(stamp)
                 || isRestoredAt(stamp + otherStamps)
-                || members()
-                        .anyMatch(member ->
-                                member.isCurrent() && continuityOf(member) != Continuity.BROKEN);
+                || members().anyMatch(member -> member.isCurrent() && continues(member));
     }
 
     /** Returns whether the store may be a running writer's own, as another container sees it. */
     boolean isAliasOf(Member member) {
-        return continuityOf(member) != Continuity.BROKEN
-                && contents.tip(member)
-                        .orElseThrow()
-                        .lineage()
-                        .location()
-                        .mayBeSameDirectory(location);
+        return continues(member)
+                && hasTip(member, tip -> tip.lineage().location().mayBeSameDirectory(location));
     }
 
     /** Checks that the backups are of this store, or of a copy of it. */
@@ -243,22 +221,19 @@ public record Ownership(
     Roster claimedBy(Member claimant) {
         return contents.roster()
                 .withRoomFor(claimant, member -> contents.of(member.series()).size())
-                .map(member -> {
-                    List<StoredBackup> backups = contents.of(member.series());
-                    if (member.keptMillis() != Roster.NO_PERIOD
-                            || backups.isEmpty()
-                            || (claimant.keptMillis() == Roster.NO_PERIOD
-                                    && isNextOf(backups.getLast()))) {
-                        return member;
-                    }
-                    return member.keeping(
-                            GRACE_MILLIS
-                                    + Math.max(
-                                            0,
-                                            backups.getLast().madeMillis()
-                                                    - backups.getFirst().madeMillis()));
-                })
+                .map(member -> retained(member, claimant))
                 .claimedBy(claimant);
+    }
+
+    private Member retained(Member member, Member claimant) {
+        List<StoredBackup> backups = contents.of(member.series());
+        if (member.keptMillis() != Roster.NO_PERIOD
+                || backups.isEmpty()
+                || (claimant.keptMillis() == Roster.NO_PERIOD && isNextOf(backups.getLast()))) {
+            return member;
+        }
+        long reach = backups.getLast().madeMillis() - backups.getFirst().madeMillis();
+        return member.keeping(GRACE_MILLIS + Math.max(0, reach));
     }
 
     /** Returns whether the store is evidently what a backup's schedule backs up next. */
@@ -268,7 +243,7 @@ public record Ownership(
                 || !place.isKnown()
                 || place.hash() == location.hash()
                 || (place.mayBeSameDirectory(location)
-                        && (place.host().equals(location.host()) || !last.lineage().isHostFixed()));
+                        && (isOfThisHost(last) || !last.lineage().isHostFixed()));
     }
 
     /**
@@ -279,7 +254,7 @@ public record Ownership(
      */
     Accepted accept(Member own, boolean isReplica, OptionalLong caughtUpMillis) {
         StoredBackup last = contents.tip(own).orElse(null);
-        boolean continuesOwn = continuityOf(own) != Continuity.BROKEN;
+        boolean continuesOwn = continues(own);
         StoredBackup previous =
                 continued()
                         .filter(member ->
@@ -292,19 +267,23 @@ public record Ownership(
         if (timeline != null && !timeline.backups().getLast().equals(previous)) {
             timeline = null; // a copy of the store's files has continued it
         }
-        return new Accepted(
+        Lineage.Fork fork =
+                timeline == null
+                        ? newFork(caughtUpMillis, isReplica, previous != null)
+                        : timeline.fork();
+        int line = timeline == null ? contents.nextLine() : timeline.line();
+        boolean isAdopting = last != null && last.lineage().isAdopting();
+        boolean isHostFixed = previous != null && isOfThisHost(previous);
+        var lineage =
                 new Lineage(
                         location,
                         own.series(),
-                        last != null && last.lineage().isAdopting(),
-                        timeline == null
-                                ? newFork(caughtUpMillis, isReplica, previous != null)
-                                : timeline.fork(),
-                        timeline == null ? contents.nextLine() : timeline.line(),
-                        previous != null
-                                && previous.lineage().location().host().equals(location.host()),
-                        own.isCurrent()),
-                previous);
+                        isAdopting,
+                        fork,
+                        line,
+                        isHostFixed,
+                        own.isCurrent());
+        return new Accepted(lineage, previous);
     }
 
     private Lineage.Fork newFork(
@@ -332,7 +311,12 @@ public record Ownership(
                         .formatted(repository, reason));
     }
 
-    Continuity continuityOf(Member member) {
+    /** Returns whether the store's log may continue the newest backup of a member. */
+    boolean continues(Member member) {
+        return continuityOf(member) != Continuity.BROKEN;
+    }
+
+    private Continuity continuityOf(Member member) {
         Continuity found = continuity.getOrDefault(member.series(), Continuity.BROKEN);
         return found == Continuity.ASSUMED && wasRolledBack(member) ? Continuity.BROKEN : found;
     }
@@ -352,9 +336,11 @@ public record Ownership(
     }
 
     private Optional<Member> withTip(Predicate<StoredBackup> test) {
-        return members()
-                .filter(member -> contents.tip(member).filter(test).isPresent())
-                .findFirst();
+        return members().filter(member -> hasTip(member, test)).findFirst();
+    }
+
+    private boolean hasTip(Member member, Predicate<StoredBackup> test) {
+        return contents.tip(member).filter(test).isPresent();
     }
 
     private boolean hasBackups() {
@@ -374,13 +360,7 @@ public record Ownership(
     }
 
     Ownership with(Roster roster) {
-        return new Ownership(
-                repository,
-                contents.with(roster),
-                id,
-                location,
-                sequence,
-                clientSequence,
-                continuity);
+        RepositoryListing other = contents.with(roster);
+        return new Ownership(repository, other, id, location, sequence, clientSequence, continuity);
     }
 }

@@ -37,7 +37,7 @@ public record Pace(int chunkBytes, long windowBytes, long incrementBytes) {
      */
     private static final int INCREMENT_LATENCIES = 16;
 
-    private static final long WINDOW_BYTES_MAX = (long) Transfers.PARALLEL_MAX * Chunk.BYTES_MAX;
+    private static final long WINDOW_BYTES_MAX = (long) Job.PARALLEL_MAX * Chunk.BYTES_MAX;
     private static final long INCREMENT_BYTES_MAX = 256 << 20;
 
     /** The smallest chunk, and the duration of a request up to which the pace rises. */

@@ -2,9 +2,8 @@ package dev.logkv.engine.backup.repository;
 
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
-import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.Head;
-import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Roster;
 import dev.logkv.engine.backup.format.Roster.Member;
@@ -65,13 +64,19 @@ public final class Repository implements AutoCloseable {
     }
 
     /** Makes this the repository of a store's backups, with the metadata that is already known. */
-    void attach(Takeover takeover, Map<String, StoredBackup> decoded) {
+    Repository attach(Takeover takeover, Map<String, StoredBackup> decoded) {
         writer = takeover;
         catalog.decoded = decoded;
+        return this;
     }
 
     public Takeover writer() {
         return Objects.requireNonNull(writer);
+    }
+
+    /** Returns the store that is backed up. */
+    public Source source() {
+        return writer().source();
     }
 
     /** Returns the series of the store that is backed up, or else that of the last claim. */
@@ -87,17 +92,14 @@ public final class Repository implements AutoCloseable {
     }
 
     /** Notes that another process has locked the directory. */
-    void noteLock() {
+    Repository noteLock() {
         isLocked = true;
+        return this;
     }
 
     /** Returns whether another writer has neither released the repository nor lost its lock. */
     boolean isHeld() throws IOException {
         return objects.isLocal() ? isLocked : !head().isReleased();
-    }
-
-    boolean isKnockedAt() throws IOException {
-        return objects.isLocal() && objects.storage().get(RepositoryFiles.KNOCK, 0, 1) != null;
     }
 
     /** Returns the backups as they were last read or written. */
@@ -136,11 +138,8 @@ public final class Repository implements AutoCloseable {
         Head head = head();
         LogKVException.Corruption loss = catalog.loss();
         if (loss != null) {
-            throw new LogKVException.Corruption(
-                    loss.file(),
-                    loss.offset(),
-                    "%s; see 'logkv backups %s'"
-                            .formatted(loss.problem(), objects.storage().location()));
+            throw Reports.advised(
+                    loss, "; see 'logkv backups %s'".formatted(objects.storage().location()));
         }
         return head;
     }
@@ -176,7 +175,7 @@ public final class Repository implements AutoCloseable {
         if (isSlowToList()) {
             objects.assume(referenced());
         } else {
-            objects.refresh(ProgressCounter.none());
+            objects.refresh();
         }
     }
 
@@ -190,7 +189,7 @@ public final class Repository implements AutoCloseable {
         intactHead();
         try {
             if (catalog.hasFiles()) {
-                objects.refresh(ProgressCounter.none());
+                objects.refresh();
             } else {
                 claim(found -> found.with(Head.Use.BRIEF));
             }
@@ -260,6 +259,7 @@ public final class Repository implements AutoCloseable {
                 objects.storage() instanceof DirectoryStorage(Directory directory)
                         ? directory.exclude()
                         : () -> {}) {
+
             if (exclusion != null && !numbers.isEmpty()) {
                 contents = null;
                 known = null;
@@ -294,31 +294,23 @@ public final class Repository implements AutoCloseable {
         contents = catalog.seal() ? null : before;
     }
 
-    /** Returns whether an object is a chunk that another writer could still refer to. */
-    boolean isOfThisGeneration(String name) {
-        return Chunk.isName(name)
-                && Chunk.named(name, 0).generation() >= catalog.chain().head().generation();
-    }
-
     /**
      * Commits the head again if the {@link Uplink} needs to measure the latency. A backup of the
      * tables makes no other commit until its end.
      */
     public void measureLatencyIfDue() throws ObjectStore.Failure {
-        try {
-            if (objects.uplink().needsMeasurement()) {
-                catalog.beat();
-            }
-        } catch (IOException e) {
-            throw new ObjectStore.Failure(e);
-        }
+        beatIf(objects.uplink().needsMeasurement());
     }
 
     /** Commits the head again if a heartbeat is due within some milliseconds. */
     public void beatIfDue(long delayMillis) throws ObjectStore.Failure {
+        beatIf(catalog.chain().isBeatDue(delayMillis));
+    }
+
+    private void beatIf(boolean isDue) throws ObjectStore.Failure {
         try {
-            if (catalog.chain().isBeatDue(delayMillis)) {
-                catalog.beat();
+            if (isDue) {
+                catalog.put(head().roster());
             }
         } catch (IOException e) {
             throw new ObjectStore.Failure(e);

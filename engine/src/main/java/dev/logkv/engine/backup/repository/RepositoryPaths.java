@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
+import static dev.logkv.engine.backup.format.Head.Use.BRIEF;
+
 import dev.logkv.BackupCipher;
 import dev.logkv.BackupStorage;
 import dev.logkv.LogKVException;
@@ -11,7 +13,6 @@ import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.FileSystem;
 import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.store.admin.CallerProgress;
 import dev.logkv.engine.store.admin.StoreAdmin;
 import dev.logkv.engine.tree.version.StoredManifest;
@@ -19,14 +20,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a repository, and validates source and target paths against it before anything is written.
- * Engine threads only, which {@link #call} provides.
+ * Opens a repository, and runs the work on it. Engine threads only, which {@link #call} provides.
  *
  * @param cipher null if the repository is not encrypted
  * @param isAdopting whether a store that is backed up replaces all members of the repository
@@ -49,8 +49,11 @@ public record RepositoryPaths(
     }
 
     public RepositoryPaths shard(int number) {
-        return new RepositoryPaths(
-                fileSystem, scheduler, site.shard(number), cipher, isAdopting, role);
+        return at(site.shard(number));
+    }
+
+    private RepositoryPaths at(RepositorySite other) {
+        return new RepositoryPaths(fileSystem, scheduler, other, cipher, isAdopting, role);
     }
 
     public RepositoryPaths inRole(ShardRole other) {
@@ -60,13 +63,7 @@ public record RepositoryPaths(
     /** Returns these paths with a decorator around their object store, if they have one. */
     public RepositoryPaths through(UnaryOperator<BackupStorage> decorator) {
         return site instanceof RepositorySite.Remote(BackupStorage storage)
-                ? new RepositoryPaths(
-                        fileSystem,
-                        scheduler,
-                        new RepositorySite.Remote(decorator.apply(storage)),
-                        cipher,
-                        isAdopting,
-                        role)
+                ? at(new RepositorySite.Remote(decorator.apply(storage)))
                 : this;
     }
 
@@ -90,10 +87,10 @@ public record RepositoryPaths(
                             ? e.getMessage()
                             : e;
             throw new LogKVException.Io("cannot " + name + " " + site.text() + ": " + reason, e);
-        } catch (RuntimeException e) {
-            throw e;
         } catch (Exception e) {
-            throw new IllegalStateException(e);
+            throw e instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(e);
         }
     }
 
@@ -125,7 +122,7 @@ public record RepositoryPaths(
                 .toList();
     }
 
-    /** Returns the rosters of the shards after the first, as far as they can be read. */
+    /** Returns the rosters of shard 1 and above. It omits a shard whose head cannot be read. */
     List<Roster> laterRosters() throws IOException {
         List<Roster> rosters = new ArrayList<>();
         for (int number : shards()) {
@@ -144,10 +141,8 @@ public record RepositoryPaths(
      * @throws Waiting if another process has the directory's lock, and has been asked for a turn
      */
     public void amend(UnaryOperator<Roster> change) throws IOException {
-        try (Repository repository = openLocked()) {
-            repository
-                    .catalog()
-                    .claim(found -> found.with(change.apply(found.roster())).with(Head.Use.BRIEF));
+        try (Repository repository = openLocked(_ -> {})) {
+            repository.catalog().claim(head -> head.with(change.apply(head.roster())).with(BRIEF));
         } catch (LogKVException.Locked running) {
             knock();
             throw Waiting.forTurn();
@@ -172,51 +167,13 @@ public record RepositoryPaths(
                 : openIfPresent(false);
     }
 
-    /** Checks that a store exists, and that neither it nor the repository contains the other. */
-    public void checkSource(Path store) throws IOException {
-        if (!hasStore(store)) {
-            throw new IllegalArgumentException("there is no store in " + store);
-        }
-        if (!(site instanceof RepositorySite.Local(Path path))) {
-            return;
-        }
-        Path repository = fileSystem.realPath(path);
-        Path original = fileSystem.realPath(store);
-        if (repository.startsWith(original) || original.startsWith(repository)) {
-            throw new IllegalArgumentException(
-                    "backups of %s cannot be in %s, because one contains the other"
-                            .formatted(store, path));
-        }
-    }
-
-    /** Returns the names of a store's files. */
-    public Set<String> files(Path store) throws IOException {
-        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
-            return Set.copyOf(directory.list());
-        }
-    }
-
-    /** Returns the names of a store's feeds. */
-    public List<String> feeds(Path store) throws IOException {
-        try (Directory directory = fileSystem.openDirectoryForReading(store)) {
-            return LostFeeds.namesIn(directory);
-        }
-    }
-
-    /** Opens the repository for reading. */
-    public Repository open() throws IOException {
-        return require(openIfPresent(false));
-    }
-
     /**
-     * Opens the repository for reading. In a directory, that blocks the deletion of backups until
-     * it is closed.
+     * Opens the repository for reading.
+     *
+     * @param isShared whether to block the deletion of backups from a directory until it is closed
      */
-    public Repository openShared() throws IOException {
-        return require(openIfPresent(true));
-    }
-
-    private Repository require(@Nullable Repository repository) {
+    public Repository open(boolean isShared) throws IOException {
+        Repository repository = openIfPresent(isShared);
         if (repository == null) {
             throw new IllegalArgumentException("there are no backups in " + site.text());
         }
@@ -238,7 +195,7 @@ public record RepositoryPaths(
     private @Nullable Repository openDirectory(Path path, boolean isShared) throws IOException {
         Directory directory = fileSystem.openDirectoryForReading(path);
         try {
-            if (directory.list().stream().noneMatch(RepositoryFiles::isOwn)) {
+            if (!isRepository(directory)) {
                 directory.close();
                 return null;
             }
@@ -250,6 +207,10 @@ public record RepositoryPaths(
             Cleanup.after(failure, directory::close);
             throw failure;
         }
+    }
+
+    private static boolean isRepository(Directory directory) throws IOException {
+        return directory.list().stream().anyMatch(RepositoryFiles::isOwn);
     }
 
     private static void share(Directory directory) {
@@ -264,13 +225,6 @@ public record RepositoryPaths(
     /**
      * Opens the repository for a writer, which must {@linkplain Repository#claim claim} it next. A
      * directory is created and locked.
-     */
-    public Repository openLocked() throws IOException {
-        return openLocked(ignored -> {});
-    }
-
-    /**
-     * Opens the repository like {@link #openLocked()}.
      *
      * @param owner a callback that receives the directory before it is locked, so that the caller
      *     can close it even if this method's cleanup runs out of memory
@@ -290,10 +244,16 @@ public record RepositoryPaths(
         Directory directory = fileSystem.openDirectory(path);
         try {
             owner.accept(directory);
-            checkOwn(directory);
+            if (!isRepository(directory) && !directory.isEmpty()) {
+                throw new IllegalArgumentException(
+                        path + " is not empty, and has no backups; use a new directory");
+            }
             directory.lock();
-            deleteUnfinished(directory);
-            return on(new DirectoryStorage(directory));
+            var storage = new DirectoryStorage(directory);
+            Stream<String> own = directory.list().stream().filter(RepositoryFiles::isOwn);
+            // This also makes the other changes of an interrupted writer durable.
+            storage.delete(own.filter(RepositoryFiles::isUnfinished).toList());
+            return on(storage);
         } catch (LogKVException.Locked other) {
             Cleanup.after(other, directory::close);
             throw new LogKVException.Locked(
@@ -306,47 +266,7 @@ public record RepositoryPaths(
         }
     }
 
-    /**
-     * Checks that a directory is empty or is a repository.
-     *
-     * @throws IllegalArgumentException if it is neither
-     */
-    private static void checkOwn(Directory directory) throws IOException {
-        List<String> names = directory.list();
-        boolean isOwn =
-                names.isEmpty()
-                        ? directory.isEmpty()
-                        : names.stream().anyMatch(RepositoryFiles::isOwn);
-        if (!isOwn) {
-            throw new IllegalArgumentException(
-                    directory.path() + " is not empty, and has no backups; use a new directory");
-        }
-    }
-
-    /**
-     * Deletes the temporary files of an interrupted writer, and makes its other changes durable.
-     */
-    private static void deleteUnfinished(Directory directory) throws IOException {
-        new DirectoryStorage(directory)
-                .delete(
-                        directory.list().stream()
-                                .filter(name ->
-                                        RepositoryFiles.isUnfinished(name)
-                                                && RepositoryFiles.isOwn(name))
-                                .toList());
-    }
-
     private Repository on(BackupStorage storage) {
         return new Repository(new ObjectStore(storage, cipher, scheduler));
-    }
-
-    /** Returns this repository's hold on a store's log. */
-    public LogHold hold(Path store) throws IOException {
-        return new LogHold(
-                fileSystem,
-                store,
-                site instanceof RepositorySite.Local(Path path)
-                        ? fileSystem.realPath(path).toString()
-                        : site.text());
     }
 }

@@ -15,47 +15,40 @@ public sealed interface RepositorySite {
     String SHARDS = "shards";
 
     /** Returns the path or URL, for messages. */
-    String text();
+    default String text() {
+        return switch (this) {
+            case Local(Path path) -> path.toString();
+            case Remote(BackupStorage storage) -> storage.location();
+        };
+    }
 
-    RepositorySite shard(int number);
+    default RepositorySite shard(int number) {
+        return switch (this) {
+            case Local(Path path) -> new Local(path.resolve(prefix(number)));
+            case Remote(BackupStorage root) ->
+                    new Remote(new ForwardingStorage(root, prefix(number)));
+        };
+    }
+
+    /** Returns the start of the names of a shard's objects. */
+    static String prefix(int shard) {
+        return SHARDS + "/" + shard + "/";
+    }
 
     /** Returns the names below {@link #SHARDS}. */
-    List<String> shardNames(FileSystem fileSystem) throws IOException;
+    default List<String> shardNames(FileSystem fileSystem) throws IOException {
+        return switch (this) {
+            case Local(Path path) -> fileSystem.subdirectories(path.resolve(SHARDS));
+            case Remote(BackupStorage storage) ->
+                    storage.list(SHARDS + "/").keySet().stream()
+                            .map(name -> name.substring(SHARDS.length()).replace("/", ""))
+                            .toList();
+        };
+    }
 
     /** A directory. */
-    record Local(Path path) implements RepositorySite {
-        @Override
-        public String text() {
-            return path.toString();
-        }
-
-        @Override
-        public RepositorySite shard(int number) {
-            return new Local(path.resolve(SHARDS).resolve(Integer.toString(number)));
-        }
-
-        @Override
-        public List<String> shardNames(FileSystem fileSystem) throws IOException {
-            return fileSystem.subdirectories(path.resolve(SHARDS));
-        }
-    }
+    record Local(Path path) implements RepositorySite {}
 
     /** An object store. */
-    record Remote(BackupStorage storage) implements RepositorySite {
-        @Override
-        public String text() {
-            return storage.location();
-        }
-
-        @Override
-        public RepositorySite shard(int number) {
-            return new Remote(new NestedStorage(storage, SHARDS + "/" + number));
-        }
-
-        @Override
-        public List<String> shardNames(FileSystem fileSystem) throws IOException {
-            return new NestedStorage(storage, SHARDS)
-                    .list("").keySet().stream().map(name -> name.replace("/", "")).toList();
-        }
-    }
+    record Remote(BackupStorage storage) implements RepositorySite {}
 }

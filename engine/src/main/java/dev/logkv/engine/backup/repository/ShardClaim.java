@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,11 +57,8 @@ final class ShardClaim {
     /** Returns the member that the cluster already is, or throws if the replica may not write. */
     Optional<Member> known(Head found, Ownership facts) throws IOException {
         UUID cluster = identity.cluster();
-        if (!Objects.equals(found.node(cluster), seen.node(cluster))
-                || found.leaders().stream()
-                        .anyMatch(other ->
-                                other.cluster().equals(cluster)
-                                        && other.term() > identity.term())) {
+        long term = found.leaderOf(cluster).map(Leader::term).orElse(Long.MIN_VALUE);
+        if (!Objects.equals(found.node(cluster), seen.node(cluster)) || term > identity.term()) {
             throw Takeover.fencedOff();
         } else if (!decides() && !follows()) {
             throw new Waiting(
@@ -73,16 +71,8 @@ final class ShardClaim {
                         && (found.isOf(cluster)
                                 || (found.leaders().isEmpty() && facts.isCurrent(0)));
         return (isLast ? roster.holder() : roster.member(cluster))
-                .map(member -> {
-                    boolean isContinued = facts.continuityOf(member) != Continuity.BROKEN;
-                    return new Member(
-                            member.series(),
-                            id,
-                            0,
-                            member.standing(),
-                            isContinued ? member.sequence() : -1,
-                            member.keptMillis());
-                });
+                .map(member -> facts.continues(member) ? member : member.upTo(-1))
+                .map(member -> member.at(id, 0));
     }
 
     /**
@@ -123,25 +113,20 @@ final class ShardClaim {
     Member newcomer(Ownership facts, boolean adopts) throws IOException {
         UUID cluster = identity.cluster();
         // A recovered cluster may be made from a replica that has never uploaded.
-        boolean isRecovered =
+        Stream<UUID> current =
                 facts.contents().roster().in(Standing.CURRENT).stream()
-                        .map(member -> member.id().storeId())
-                        .anyMatch(lost -> StoreIds.areRelated(lost, cluster));
-        isRecovered |=
-                !seen.roster().isKnown()
-                        && seen.leader()
-                                .filter(lost -> StoreIds.areRelated(lost.cluster(), cluster))
-                                .isPresent();
-        boolean wasReplaced =
-                seen.leaders().stream().anyMatch(other -> other.cluster().equals(cluster));
-        if (decides()
-                && !adopts
-                && !isFounding()
-                && (wasReplaced
-                        || !(isRecovered
-                                || facts.isCurrent(
-                                        ClusterChoice.laterStamps(root.laterRosters()))))) {
-            throw wasReplaced ? facts.refusal(Ownership.ADOPTED) : facts.refusal();
+                        .map(member -> member.id().storeId());
+        Stream<UUID> last =
+                seen.leader().filter(_ -> !seen.roster().isKnown()).map(Leader::cluster).stream();
+        boolean isRecovered =
+                Stream.concat(current, last).anyMatch(lost -> StoreIds.areRelated(lost, cluster));
+        if (decides() && !adopts && !isFounding()) {
+            if (seen.leaderOf(cluster).isPresent()) {
+                throw facts.refusal(Ownership.ADOPTED);
+            } else if (!isRecovered
+                    && !facts.isCurrent(ClusterChoice.laterStamps(root.laterRosters()))) {
+                throw facts.refusal();
+            }
         }
         return facts.next(id);
     }
@@ -150,18 +135,17 @@ final class ShardClaim {
     Head complete(Head claimed) {
         Roster roster = claimed.roster();
         Member own = roster.holder().orElseThrow();
-        return claimed.ledBy(identity)
-                .with(
-                        founder == null
-                                ? roster
-                                : roster.claimedBy(
-                                                new Member(
-                                                        own.series() + 1,
-                                                        founder.id(),
-                                                        0,
-                                                        Standing.CURRENT,
-                                                        founder.sequence(),
-                                                        0))
-                                        .claimedBy(own));
+        if (founder != null) {
+            var store =
+                    new Member(
+                            own.series() + 1,
+                            founder.id(),
+                            0,
+                            Standing.CURRENT,
+                            founder.sequence(),
+                            0);
+            roster = roster.claimedBy(store).claimedBy(own);
+        }
+        return claimed.ledBy(identity).with(roster);
     }
 }

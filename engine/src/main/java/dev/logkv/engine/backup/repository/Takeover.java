@@ -1,5 +1,7 @@
 package dev.logkv.engine.backup.repository;
 
+import static dev.logkv.engine.backup.format.RepositoryFiles.KNOCK;
+
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.Location;
@@ -12,12 +14,9 @@ import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.engine.store.checkpoint.StoredState;
-import dev.logkv.engine.tree.version.LiveManifest;
-import dev.logkv.engine.tree.version.StoredManifest;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,9 +42,13 @@ public final class Takeover {
         CONTINUOUS
     }
 
+    /**
+     * Writes that the store lacks: how it stands to the other members, and the text for the user.
+     */
+    public record Dispute(Standing standing, String text) {}
+
     private final RepositoryPaths places;
-    private final InstantSource clock;
-    private final Path store;
+    private final Source source;
     private final Mode mode;
     private final long keptMillis;
     private final Upkeep upkeep;
@@ -60,23 +63,16 @@ public final class Takeover {
     /** The member that the store was last found to be. */
     private @Nullable Member own;
 
-    private @Nullable String dispute;
+    private @Nullable Dispute dispute;
 
     /**
      * Prepares the access.
      *
      * @param keptMillis see {@link Member#keptMillis}
      */
-    public Takeover(
-            RepositoryPaths places,
-            InstantSource clock,
-            Path store,
-            Mode mode,
-            long keptMillis,
-            Upkeep upkeep) {
-        this.places = places;
-        this.clock = clock;
-        this.store = store;
+    public Takeover(Source source, Mode mode, long keptMillis, Upkeep upkeep) {
+        this.source = source;
+        this.places = source.places();
         this.mode = mode;
         this.keptMillis = keptMillis;
         this.upkeep = upkeep;
@@ -88,13 +84,17 @@ public final class Takeover {
         return Objects.requireNonNull(own).series();
     }
 
+    public Source source() {
+        return source;
+    }
+
     /** Returns the sequence number up to which the repository has the store's writes. */
     public long sequence() {
         return Objects.requireNonNull(own).sequence();
     }
 
     /** Returns what the last attempt has found of writes that this store lacks, or null. */
-    public @Nullable String dispute() {
+    public @Nullable Dispute dispute() {
         return dispute;
     }
 
@@ -105,7 +105,7 @@ public final class Takeover {
 
     /** Returns whether clients may have written since the last attempt. It reads only the store. */
     public boolean hasNewWrites() throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
+        try (StoredState state = source.state()) {
             return upkeep.lastOfClients(state.nextSequence() - 1) > sequence();
         }
     }
@@ -119,17 +119,17 @@ public final class Takeover {
      */
     public Repository open(Consumer<Directory> owner) throws IOException {
         if (dispute != null && places.site() instanceof RepositorySite.Local && mode != Mode.ONCE) {
-            try (Repository unlocked = attach(places.open())) { // an idle store needs no lock
+            try (Repository unlocked =
+                    places.open(false).attach(this, decoded)) { // an idle store needs no lock
                 var _ = prepare(unlocked).apply(unlocked.head());
             }
         }
         try {
-            return attach(places.openLocked(owner));
+            return places.openLocked(owner).attach(this, decoded);
         } catch (LogKVException.Locked running) {
             try (Repository repository = places.openForHead()) {
                 if (repository != null) {
-                    attach(repository).noteLock();
-                    knock(repository);
+                    knock(repository.attach(this, decoded).noteLock());
                 }
             }
             throw running;
@@ -141,21 +141,12 @@ public final class Takeover {
         RepositoryListing contents = repository.contents();
         if (mode == Mode.CONTINUOUS || contents.roster().members().size() > 1) {
             var _ = prepare(repository).apply(repository.head());
-            boolean isRival =
-                    contents.roster()
-                            .holder()
-                            .filter(holder -> holder.series() != series())
-                            .isPresent();
-            if ((isRival || contents.isDisputed()) && predecessor.mayRun(repository)) {
+            if ((contents.roster().hasOtherHolder(series()) || contents.isDisputed())
+                    && predecessor.mayRun(repository)) {
                 places.knock();
                 throw Waiting.forTurn();
             }
         }
-    }
-
-    private Repository attach(Repository repository) {
-        repository.attach(this, decoded);
-        return repository;
     }
 
     /**
@@ -166,7 +157,7 @@ public final class Takeover {
      * @throws IllegalArgumentException if the store is refused
      */
     public Head.Claim prepare(Repository repository) throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
+        try (StoredState state = source.state()) {
             Ownership facts = facts(state, repository.contents());
             Head seen = repository.head();
             ShardRole shard = places.role();
@@ -209,8 +200,7 @@ public final class Takeover {
             member = (adopts ? facts.next(facts.id()) : newcomer(facts)).keeping(keptMillis);
         }
         own = member;
-        boolean isRival =
-                roster.holder().filter(holder -> holder.series() != member.series()).isPresent();
+        boolean isRival = roster.hasOtherHolder(member.series());
         // Another replica's log tells nothing of what the uploading one has left to save.
         boolean hasWrites =
                 facts.clientSequence() > member.sequence()
@@ -226,20 +216,22 @@ public final class Takeover {
             next = next.writtenBy(member);
         }
         Member claimant = next.holder().orElseThrow();
-        dispute = claimant.isCurrent() ? null : describe(facts.contents().with(next));
+        dispute =
+                claimant.isCurrent()
+                        ? null
+                        : new Dispute(claimant.standing(), describe(facts.contents().with(next)));
         if (shard == null && found.leader().isPresent()) {
             throw Founder.refusal(places);
         } else if (shard == null
                 && Founder.isDisputed(places, roster, known != null, adopts, hasWrites)) {
-            dispute = Founder.DISPUTE;
+            dispute = new Dispute(Standing.DIVERGED, Founder.DISPUTE);
         }
 
-        if (known == null
-                && !adopts
-                && (shard == null || (shard.decides() && !shard.isFounding()))) {
-            // A job in another container backs up the very store that a server has open.
-            boolean isAlias =
-                    mode != Mode.CONTINUOUS && roster.holder().filter(facts::isAliasOf).isPresent();
+        // A job in another container backs up the very store that a server has open.
+        boolean isAlias =
+                mode != Mode.CONTINUOUS && roster.holder().filter(facts::isAliasOf).isPresent();
+        boolean decides = shard == null || (shard.decides() && !shard.isFounding());
+        if (known == null && !adopts && decides) {
             if (!isAlias && (!hasClaimed || repository.isHeld())) {
                 outwait(repository, facts);
             }
@@ -247,19 +239,9 @@ public final class Takeover {
             // The next run could not tell the upkeep of this one from writes of clients.
             boolean hasUpkeep =
                     isClosing && member.sequence() >= 0 && facts.sequence() > member.sequence();
-            awaitTurn(
-                    repository,
-                    found,
-                    member,
-                    isRival,
-                    hasWrites || hasUpkeep || mode == Mode.ONCE);
+            awaitTurn(repository, found, isRival, hasWrites || hasUpkeep || mode == Mode.ONCE);
         }
-        boolean isBrief =
-                mode == Mode.ONCE
-                        || (mode == Mode.FOLLOW
-                                && !hasClaimed
-                                && repository.isHeld()
-                                && roster.holder().filter(facts::isAliasOf).isPresent());
+        boolean isBrief = mode == Mode.ONCE || (isAlias && !hasClaimed && repository.isHeld());
         Head claimed = found.with(next).with(isBrief ? Head.Use.BRIEF : Head.Use.RUNNING);
         return shard == null ? claimed : shard.complete(claimed);
     }
@@ -270,17 +252,18 @@ public final class Takeover {
 
     private Optional<UUID> branchAt(Location place, Location own) {
         try {
-            Path path = store.getFileSystem().getPath(place.path());
+            var other =
+                    new Source(
+                            places,
+                            source.clock(),
+                            source.path().getFileSystem().getPath(place.path()));
             // A move may have left a link to the same store.
-            if (!place.isKnown()
-                    || !place.host().equals(own.host())
-                    || !places.hasStore(path)
-                    || places.fileSystem().realPath(path).toString().equals(own.path())) {
-                return Optional.empty();
-            }
-            try (Directory directory = places.fileSystem().openDirectoryForReading(path)) {
-                return Optional.of(LiveManifest.read(directory, StoredManifest::version).branch());
-            }
+            boolean exists =
+                    place.isKnown()
+                            && place.host().equals(own.host())
+                            && places.hasStore(other.path())
+                            && !other.realPath().toString().equals(own.path());
+            return exists ? Optional.of(other.manifest().version().branch()) : Optional.empty();
         } catch (IOException | LogKVException | IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -298,9 +281,9 @@ public final class Takeover {
         }
     }
 
-    private void awaitTurn(
-            Repository repository, Head found, Member member, boolean isRival, boolean hasWrites)
+    private void awaitTurn(Repository repository, Head found, boolean isRival, boolean hasWrites)
             throws IOException {
+        Member member = Objects.requireNonNull(own);
         boolean isTurn =
                 (isRival && member.standing() == Standing.DIVERGED)
                         || (hasClaimed && found.use() == Head.Use.BRIEF);
@@ -311,23 +294,23 @@ public final class Takeover {
         if (!hasWrites && (isBusy || !member.isCurrent()) && member.sequence() >= 0) {
             throw new Waiting(
                     Waiting.For.WRITES,
-                    Objects.requireNonNullElse(
-                            dispute,
-                            "another writer is using the repository, which has all writes of this store"));
+                    dispute == null
+                            ? "another writer is using the repository, which has all writes of this store"
+                            : dispute.text);
         } else if (isBusy || (!hasWrites && !member.isCurrent())) {
-            throw dispute == null ? Waiting.forTurn() : new Waiting(Waiting.For.SILENCE, dispute);
+            throw dispute == null
+                    ? Waiting.forTurn()
+                    : new Waiting(Waiting.For.SILENCE, dispute.text);
         }
     }
 
     private static String describe(RepositoryListing contents) {
-        return contents.isDisputed()
-                ? Reports.dispute(contents, contents.roster().in(Standing.DIVERGED))
-                : "this store has been replaced, and lacks the writes of %s. Its own new writes are still backed up, and start a dispute. If it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java); otherwise stop it"
-                        .formatted(
-                                contents.roster().in(Standing.CURRENT).reversed().stream()
-                                        .map(member -> Reports.text(contents, member))
-                                        .findFirst()
-                                        .orElse(""));
+        if (contents.isDisputed()) {
+            return Reports.dispute(contents, contents.roster().in(Standing.DIVERGED));
+        }
+        List<Member> current = contents.roster().in(Standing.CURRENT);
+        return "this store has been replaced, and lacks the writes of %s. Its own new writes are still backed up, and start a dispute. If it is the right one, back it up once with --adopt (--backup-adopt for a server, Backup.adopting in Java); otherwise stop it"
+                .formatted(current.isEmpty() ? "" : Reports.text(contents, current.getLast()));
     }
 
     /** Notes that the claim has succeeded. */
@@ -335,25 +318,24 @@ public final class Takeover {
         hasClaimed = true;
         predecessor = new Predecessor(places.scheduler());
         ShardRole shard = places.role();
-        if (shard != null
-                && head.founder()
-                        .filter(founder -> founder.standing() != Standing.DIVERGED)
-                        .isPresent()) {
+        Optional<Member> founder =
+                head.founder().filter(member -> member.standing() != Standing.DIVERGED);
+        if (shard != null && shard.replica().identity().shard() == 0 && founder.isPresent()) {
             Founder.alert(shard.root());
         }
     }
 
     /** Returns whether the store should release the repository, for another writer's turn. */
     public boolean mustYield(Repository repository) throws IOException {
-        return dispute != null || repository.isKnockedAt();
+        ObjectStore objects = repository.objects();
+        return dispute != null || (objects.isLocal() && objects.storage().get(KNOCK, 0, 1) != null);
     }
 
     /** Returns whether a store that was fenced off is still a member, and another has claimed. */
     public boolean hasRival() throws IOException {
         try (Repository repository = places.openForHead()) {
             Roster roster = repository == null ? Roster.EMPTY : repository.head().roster();
-            return roster.member(series()).isPresent()
-                    && roster.holder().orElseThrow().series() != series();
+            return roster.member(series()).isPresent() && roster.hasOtherHolder(series());
         }
     }
 
@@ -365,17 +347,6 @@ public final class Takeover {
         return upkeep.lastOfClients(tip.sequence()) > member.sequence()
                 ? roster.writtenBy(longer)
                 : roster.claimedBy(longer);
-    }
-
-    /**
-     * Accepts the current state of the store; see {@link #accept(Repository, StoredState,
-     * OptionalLong)}.
-     */
-    public Ownership.Accepted accept(Repository repository, OptionalLong caughtUpMillis)
-            throws IOException {
-        try (StoredState state = StoredState.open(places.fileSystem(), store, clock.millis())) {
-            return accept(repository, state, caughtUpMillis);
-        }
     }
 
     /**
@@ -394,7 +365,7 @@ public final class Takeover {
                 member.id().equals(facts.id())
                         && (member.sequence() < 0
                                 || facts.contents().tip(member).isEmpty()
-                                || facts.continuityOf(member) != Continuity.BROKEN);
+                                || facts.continues(member));
         if (!isReplica && !isSame) {
             facts.checkRelated();
             member = facts.known().orElseGet(() -> newcomer(facts)).keeping(keptMillis);
@@ -418,7 +389,7 @@ public final class Takeover {
                 (shard == null ? places : shard.root()).site().text(),
                 contents,
                 new Head.Owner(state.storeId(), state.branch()),
-                Location.of(places.fileSystem(), store),
+                Location.of(places.fileSystem(), source.path()),
                 sequence,
                 upkeep.lastOfClients(sequence),
                 continuity);

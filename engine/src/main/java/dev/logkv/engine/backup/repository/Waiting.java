@@ -9,11 +9,11 @@ public final class Waiting extends IllegalArgumentException {
 
     /** What the writer waits for. */
     public enum For {
-        /** The silence of the writer that it would replace. */
+        /** The end of the heartbeats of the writer that this store would replace. */
         SILENCE,
         /** The end of another writer's turn, which is short. */
         TURN,
-        /** A write of a client. The repository has all earlier ones. */
+        /** A new write of a client. Until then, the repository has all writes of this store. */
         WRITES,
         /** The claim of shard 0, which decides for a cluster. */
         FIRST_SHARD

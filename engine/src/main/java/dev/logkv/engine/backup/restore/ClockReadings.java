@@ -5,7 +5,6 @@ import dev.logkv.engine.backup.format.History;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.format.Timeline;
-import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.log.RecordScanner;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -74,6 +73,12 @@ final class ClockReadings {
         private long position() {
             return before + after;
         }
+
+        private static Reading of(RecordScanner batch, History history) {
+            long before = batch.firstSequence() - 1;
+            return new Reading(
+                    batch.timeMillis(), before, batch.nextSequence() - 1, false, history);
+        }
     }
 
     /**
@@ -96,21 +101,21 @@ final class ClockReadings {
     private final long wantedMillis;
     private final List<Reading> readings = new ArrayList<>();
 
-    /** Collects the missing or corrupt objects that a restore to the target time needs, by name. */
-    private final Map<String, LogKVException.Corruption> lost;
+    /** Receives the missing or corrupt objects that a restore to the target time needs. */
+    private final Inventory inventory;
 
-    ClockReadings(long wantedMillis, Map<String, LogKVException.Corruption> lost) {
-        this.lost = lost;
+    ClockReadings(long wantedMillis, Inventory inventory) {
+        this.inventory = inventory;
         this.wantedMillis = wantedMillis;
     }
 
     /** Adds the readings of a history. Reads only the segments that span the target time. */
-    void add(History history, Timeline timeline, Repository repository) throws IOException {
+    void add(History history, Timeline timeline) throws IOException {
         for (StoredPart part : history.parts()) {
             add(part.createdMillis(), part.begin().firstSequence() - 1, false, history);
             add(part.lastMillis(), part.nextSequence() - 1, false, history);
             if (part.createdMillis() <= wantedMillis && wantedMillis < part.lastMillis()) {
-                addBatches(part, history, repository);
+                addBatches(part, history);
             }
         }
         Map<Long, Long> lastSequences = new HashMap<>();
@@ -122,11 +127,8 @@ final class ClockReadings {
                     lastSequences.getOrDefault(backup.lastMillis(), 0L) > backup.sequence();
             if (history.contains(backup) && !isRepeated) {
                 boolean isInOrder = backup.lastMillis() - backup.madeMillis() <= BACKUP_MILLIS;
-                add(
-                        isInOrder ? backup.knownMillis() : backup.madeMillis(),
-                        backup.sequence(),
-                        true,
-                        history);
+                long millis = isInOrder ? backup.knownMillis() : backup.madeMillis();
+                add(millis, backup.sequence(), true, history);
             }
         }
     }
@@ -136,24 +138,15 @@ final class ClockReadings {
     }
 
     /** Adds the two batches around the target time; times never decrease within a segment. */
-    private void addBatches(StoredPart part, History history, Repository repository)
-            throws IOException {
+    private void addBatches(StoredPart part, History history) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            IntactLog log =
-                    IntactLog.load(
-                            repository.objects(), history.head().storeId(), part, lost, arena);
+            IntactLog log = IntactLog.load(inventory, history.head(), part, arena);
             RecordScanner records = log.records();
             Reading last = null;
             Reading next = null;
             while (next == null && records.next()) {
                 if (records.operations() > 0) {
-                    Reading batch =
-                            new Reading(
-                                    records.timeMillis(),
-                                    records.firstSequence() - 1,
-                                    records.nextSequence() - 1,
-                                    false,
-                                    history);
+                    Reading batch = Reading.of(records, history);
                     if (batch.millis > wantedMillis) {
                         next = batch;
                     } else {
@@ -165,25 +158,20 @@ final class ClockReadings {
             if (next == null && loss != null) {
                 // Any of the lost batches may precede the target time, so the restore needs them
                 // all.
-                lost.put(loss.file(), loss);
-                next =
-                        new Reading(
-                                wantedMillis,
-                                records.nextSequence() - 1,
-                                part.nextSequence() - 1,
-                                false,
-                                history);
+                inventory.lost().put(loss.file(), loss);
+                long before = records.nextSequence() - 1;
+                next = new Reading(wantedMillis, before, part.nextSequence() - 1, false, history);
             }
             Stream.of(last, next).filter(Objects::nonNull).forEach(readings::add);
         }
     }
 
     /**
-     * Evaluates the readings.
-     *
-     * @param nowMillis the current time of the restore; ignored if it is before the target time
+     * Evaluates the readings. The time of the restore limits them, unless it is before the target
+     * time.
      */
-    Bounds bounds(long nowMillis) {
+    Bounds bounds() {
+        long nowMillis = inventory.nowMillis();
         readings.sort(
                 Comparator.comparingLong(Reading::position)
                         .thenComparingLong(Reading::millis)
@@ -192,16 +180,8 @@ final class ClockReadings {
         List<Reading> plausible = readings.stream().filter(isPlausible(limitMillis)).toList();
         List<Reading> notEarly = notEarly(plausible);
         List<Reading> notLate = notLate(plausible, limitMillis);
-        Reading last =
-                notEarly.reversed().stream()
-                        .filter(reading -> reading.millis <= wantedMillis)
-                        .findFirst()
-                        .orElse(null);
-        Reading next =
-                notLate.stream()
-                        .filter(reading -> reading.millis > wantedMillis)
-                        .findFirst()
-                        .orElse(null);
+        Reading last = first(notEarly.reversed(), reading -> reading.millis <= wantedMillis);
+        Reading next = first(notLate, reading -> reading.millis > wantedMillis);
         boolean isReversed = last != null && next != null && next.before < last.after;
         if (last != null
                 && !isReversed
@@ -228,6 +208,10 @@ final class ClockReadings {
             nearby.addAll(List.of(doubtful.getFirst() - 1, doubtful.getLast() + 1));
         }
         return new Bounds(last, next, null, to == from + 1 ? List.of() : crossings(), nearby);
+    }
+
+    private static @Nullable Reading first(List<Reading> all, Predicate<Reading> test) {
+        return all.stream().filter(test).findFirst().orElse(null);
     }
 
     private Predicate<Reading> isPlausible(long limitMillis) {

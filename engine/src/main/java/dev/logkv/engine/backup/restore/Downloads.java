@@ -2,12 +2,12 @@ package dev.logkv.engine.backup.restore;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.StoredFile;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
-import dev.logkv.engine.backup.repository.Transfers;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.zip.CRC32C;
 
@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * Reads and verifies the files of backups, several chunks at a time. Engine threads only; not
  * thread-safe.
  */
-final class Downloads implements AutoCloseable {
+record Downloads(ObjectStore objects, Job job) implements AutoCloseable {
 
     /**
      * Receives the parts of a file in order. The whole file has been verified when the last one
@@ -26,25 +26,8 @@ final class Downloads implements AutoCloseable {
         void write(long offset, MemorySegment piece) throws IOException;
     }
 
-    private final ObjectStore objects;
-    private final ProgressCounter progress;
-    private final Transfers transfers;
-
     Downloads(ObjectStore objects, ProgressCounter progress) {
-        this.objects = objects;
-        this.progress = progress;
-        this.transfers = objects.transfers(progress);
-    }
-
-    /** Reads a log segment into memory. */
-    static MemorySegment load(ObjectStore objects, StoredFile file, Arena arena)
-            throws IOException {
-        MemorySegment bytes = arena.allocate(file.bytes(), Long.BYTES);
-        try (var downloads = new Downloads(objects, ProgressCounter.none())) {
-            downloads.add(file, (offset, piece) -> bytes.asSlice(offset).copyFrom(piece));
-            downloads.finish();
-        }
-        return bytes;
+        this(objects, new Job(objects, progress));
     }
 
     /**
@@ -55,16 +38,15 @@ final class Downloads implements AutoCloseable {
     void add(StoredFile file, Target target) throws IOException {
         CRC32C checksum = new CRC32C();
         for (Chunk chunk : file.chunks()) {
-            transfers.submit(
+            job.submit(
                     () -> read(chunk, file),
                     content -> deliver(file, chunk.offset(), content, checksum, target));
         }
         for (long at = 0; file.chunks().isEmpty() && at < file.bytes(); at += Chunk.BYTES_MAX) {
             long offset = at;
-            transfers.submit(
-                    () ->
-                            objects.unchunked(file.name())
-                                    .read(offset, Chunk.bytesAt(offset, file.bytes())),
+            int bytes = Chunk.bytesAt(at, file.bytes());
+            job.submit(
+                    () -> objects.unchunked(file.name()).read(offset, bytes),
                     content -> deliver(file, offset, content, checksum, target));
         }
     }
@@ -88,20 +70,14 @@ final class Downloads implements AutoCloseable {
                 // Verifies the chunk's digest, so that the exception names the corrupt chunk.
                 objects.read(chunk.name(file.name()));
             }
-            throw new LogKVException.Corruption(
-                    file.name(), 0, "checksum mismatch in the bytes up to offset " + file.bytes());
+            throw Reports.mismatch(file.name(), file.bytes());
         }
         target.write(offset, MemorySegment.ofArray(content).asSlice(0, bytes));
-        progress.add(bytes);
-    }
-
-    /** Waits until all files are delivered. */
-    void finish() throws IOException {
-        transfers.finish();
+        job.progress.add(bytes);
     }
 
     @Override
     public void close() {
-        transfers.close();
+        job.close();
     }
 }

@@ -2,9 +2,11 @@ package dev.logkv.engine.backup.restore;
 
 import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.Chunk;
+import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.repository.ObjectStore;
+import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.log.LogEnd;
 import dev.logkv.engine.log.RecordScanner;
 import dev.logkv.engine.log.SegmentCopy;
@@ -14,7 +16,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +28,13 @@ record IntactLog(
         SegmentHeader header, MemorySegment bytes, LogKVException.@Nullable Corruption loss) {
 
     /**
-     * Downloads a part. Engine threads only.
-     *
-     * @param lost the objects that count as lost, even if they have become readable again
+     * Downloads a part of a backup's log. An object that the inventory has lost is not read again.
+     * Engine threads only.
      */
-    static IntactLog load(
-            ObjectStore objects,
-            UUID storeId,
-            StoredPart part,
-            Map<String, LogKVException.Corruption> lost,
-            Arena arena)
+    static IntactLog load(Inventory inventory, StoredBackup backup, StoredPart part, Arena arena)
             throws IOException {
+        ObjectStore objects = inventory.repository().objects();
+        Map<String, LogKVException.Corruption> lost = inventory.lost();
         StoredFile file = part.file();
         LogKVException.Corruption loss =
                 file.objects().stream()
@@ -45,14 +42,17 @@ record IntactLog(
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null);
+        MemorySegment bytes = arena.allocate(file.bytes(), Long.BYTES);
         if (loss == null) {
-            try {
-                return of(Downloads.load(objects, file, arena), part, null);
+            try (var downloads = new Downloads(objects, ProgressCounter.none())) {
+                downloads.add(file, (offset, piece) -> bytes.asSlice(offset).copyFrom(piece));
+                downloads.job().finish();
+                return of(bytes, part, null);
             } catch (LogKVException.Corruption problem) {
                 loss = problem;
             }
         }
-        MemorySegment bytes = arena.allocate(file.bytes(), Long.BYTES);
+
         long end = 0;
         for (Chunk chunk : file.chunks()) {
             String name = chunk.name(file.name());
@@ -73,7 +73,7 @@ record IntactLog(
         if (end < SegmentHeader.BYTES) {
             end = SegmentHeader.BYTES;
             part.begin()
-                    .header(storeId, part.createdMillis(), SegmentCopy.capacityFor(end))
+                    .header(backup.storeId(), part.createdMillis(), SegmentCopy.capacityFor(end))
                     .write(bytes);
         }
         return of(bytes.asSlice(0, end), part, loss);

@@ -9,10 +9,10 @@ import dev.logkv.engine.backup.format.Reports;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.repository.FileRequirement;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,23 +46,24 @@ public final class RepositoryCheck {
         SortedMap<String, FileRequirement> presentNeeds = FileRequirement.ofAll(present.backups());
         if (!damage.isEmpty()) { // recheck: a file may have been pruned meanwhile
             damage = damage(presentNeeds, damage.keySet(), repository.objects(), progress);
-            Restorer.advise(repository, damage, nowMillis);
         }
+        var inventory = new Inventory(repository, present, nowMillis, damage);
+        advise(inventory);
         List<Backup.Problem> problems = new ArrayList<>(Reports.damaged(present));
         damage.forEach((name, problem) ->
                 problems.add(
                         Reports.problem(
                                 problem, requireNonNull(presentNeeds.get(name)).backups())));
-        Set<String> lost = damage.keySet();
-        return new Backup.Verified(
-                needs.size() + contents.backups().size(),
-                bytes,
-                problems,
+        List<Long> sound =
                 present.backups().stream()
+                        .filter(backup -> contents.has(backup.number()))
                         .filter(backup ->
-                                contents.has(backup.number()) && isSound(present, backup, lost))
+                                RestorePlan.toEndOf(backup, present).stream()
+                                        .anyMatch(inventory::has))
                         .map(StoredBackup::number)
-                        .toList());
+                        .toList();
+        return new Backup.Verified(
+                needs.size() + contents.backups().size(), bytes, problems, sound);
     }
 
     /**
@@ -75,11 +76,11 @@ public final class RepositoryCheck {
             ProgressCounter progress)
             throws IOException {
         SortedMap<String, LogKVException.Corruption> damage = new TreeMap<>();
-        try (Transfers transfers = objects.transfers(progress)) {
+        try (Job job = new Job(objects, progress)) {
             for (String name : names) {
                 FileRequirement need = needs.get(name);
                 if (need != null) {
-                    transfers.submit(
+                    job.submit(
                             () -> need.check(objects, name),
                             problem -> {
                                 problem.ifPresent(found -> damage.put(name, found));
@@ -87,15 +88,26 @@ public final class RepositoryCheck {
                             });
                 }
             }
-            transfers.finish();
+            job.finish();
         }
         return damage;
     }
 
-    /** Returns whether a backup can be restored without the lost files. */
-    private static boolean isSound(
-            RepositoryListing contents, StoredBackup backup, Set<String> lost) {
-        return RestorePlan.toEndOf(backup, contents).stream()
-                .anyMatch(plan -> !plan.needsAny(lost));
+    /** Adds the last point that can be restored to the loss that ends the newest backup early. */
+    private static void advise(Inventory inventory) throws IOException {
+        RepositoryListing contents = inventory.contents();
+        List<RestorePlan> plans =
+                contents.current()
+                        .map(last -> RestorePlan.toEndOf(last, contents))
+                        .orElse(List.of());
+        Inventory.Shorter shorter =
+                plans.stream().anyMatch(inventory::has) ? null : inventory.shorter(plans);
+        if (shorter != null) {
+            String advice = "; " + inventory.advice(shorter, RestorePoint.ANY_LINE);
+            inventory
+                    .lost()
+                    .computeIfPresent(
+                            shorter.loss().file(), (_, loss) -> Reports.advised(loss, advice));
+        }
     }
 }

@@ -8,15 +8,11 @@ import dev.logkv.engine.backup.format.Roster.Standing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
-import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +21,11 @@ import org.jspecify.annotations.Nullable;
  * log from those tables up to that point.
  *
  * @param backup the backup whose history contains the restore point
- * @param version the tables
- * @param files the files that the version needs
+ * @param base the backup whose tables the restore starts from
  * @param log the log, oldest first; the restore point is in the last part
  * @param sequence the greatest sequence number to restore
  */
-record RestorePlan(
-        StoredBackup backup,
-        Version version,
-        List<StoredFile> files,
-        List<StoredPart> log,
-        long sequence) {
+record RestorePlan(StoredBackup backup, StoredBackup base, List<StoredPart> log, long sequence) {
 
     static final String CHOOSE_LINE = "choose a timeline with --line (Backup.inLine)";
 
@@ -45,19 +35,14 @@ record RestorePlan(
      *
      * @param line the timeline in which to look up a time or sequence number, or {@link
      *     RestorePoint#ANY_LINE}
-     * @param lost receives the objects that turn out to be lost while the point is looked up
+     * @param inventory receives the objects that turn out to be lost while the point is looked up
      * @throws IllegalArgumentException if the repository does not cover the point; the message
      *     names the nearest points that it covers
      * @throws LogKVException.Corruption if the required backup file is corrupt
      */
-    static List<RestorePlan> all(
-            Repository repository,
-            RepositoryListing contents,
-            RestorePoint point,
-            int line,
-            long nowMillis,
-            Map<String, LogKVException.Corruption> lost)
+    static List<RestorePlan> all(Inventory inventory, RestorePoint point, int line)
             throws IOException {
+        RepositoryListing contents = inventory.contents();
         if (line == RestorePoint.ANY_LINE && !(point instanceof RestorePoint.OfBackup)) {
             contents = contents.upTo(newest(contents, line));
         }
@@ -66,7 +51,7 @@ record RestorePlan(
             case RestorePoint.OfBackup(long number) ->
                     toEndOf(numbered(contents, number), contents);
             case RestorePoint.AtTime(long millis) ->
-                    new TimeSearch(repository, contents, millis, nowMillis, lost).plans(line);
+                    new TimeSearch(inventory.of(contents), millis).plans(line);
             case RestorePoint.AtSequence(long sequence) -> upTo(sequence, contents, line);
         };
     }
@@ -89,16 +74,12 @@ record RestorePlan(
                         .orElse(0L);
         if (!contents.damaged().isEmpty() && contents.damaged().lastKey() > newest) {
             LogKVException.Corruption problem = contents.damaged().lastEntry().getValue();
-            throw new LogKVException.Corruption(
-                    problem.file(),
-                    problem.offset(),
-                    problem.problem()
-                            + (newest == 0
-                                    ? ". There is no other backup"
-                                    : ". The newest backup that can be read is "
-                                            + newest
-                                            + "; restore it with --backup "
-                                            + newest));
+            throw Reports.advised(
+                    problem,
+                    newest == 0
+                            ? ". There is no other backup"
+                            : ". The newest backup that can be read is %1$s; restore it with --backup %1$s"
+                                    .formatted(newest));
         }
         return chosen.orElseThrow(() ->
                 new IllegalArgumentException(
@@ -121,11 +102,8 @@ record RestorePlan(
 
     /** Returns all plans that reach the end of a backup. */
     static List<RestorePlan> toEndOf(StoredBackup backup, RepositoryListing contents) {
-        List<StoredBackup> until =
-                contents.backups().stream()
-                        .filter(other -> other.number() <= backup.number())
-                        .toList();
-        History history = History.endingWith(backup, until);
+        List<StoredBackup> all = contents.backups();
+        History history = History.endingWith(backup, all.subList(0, all.indexOf(backup) + 1));
         return endingIn(history, history.parts().size() - 1, backup.sequence());
     }
 
@@ -161,7 +139,7 @@ record RestorePlan(
 
     private static String otherLines(long sequence, RepositoryListing contents) {
         String lines =
-                History.all(contents.backups()).stream()
+                History.all(contents.backups(), _ -> true).stream()
                         .filter(history -> history.firstSequence() <= sequence)
                         .filter(history -> sequence <= history.head().sequence())
                         .map(history -> "timeline " + contents.timeline(history.head()).line())
@@ -177,36 +155,24 @@ record RestorePlan(
      * restore point, so neither do the tables that precede that part.
      */
     static List<RestorePlan> endingIn(History history, int last, long sequence) {
-        return history.bases().reversed().stream()
-                .filter(base -> base.part() <= last)
-                .map(base ->
-                        new RestorePlan(
-                                history.head(),
-                                base.version(),
-                                base.files(),
-                                history.parts().subList(base.part(), last + 1),
-                                sequence))
-                .toList();
+        List<RestorePlan> plans = new ArrayList<>();
+        for (History.Base base : history.bases().reversed()) {
+            if (base.part() <= last) {
+                List<StoredPart> log = history.parts().subList(base.part(), last + 1);
+                plans.add(new RestorePlan(history.head(), base.backup(), log, sequence));
+            }
+        }
+        return plans;
     }
 
     /** Returns this plan up to an earlier sequence number, which is in a given part of its log. */
     RestorePlan until(int part, long earlier) {
-        return new RestorePlan(backup, version, files, log.subList(0, part + 1), earlier);
+        return new RestorePlan(backup, base, log.subList(0, part + 1), earlier);
     }
 
     /** Returns all files that the plan needs. */
     List<StoredFile> allFiles() {
-        List<StoredFile> all = new ArrayList<>(files);
-        log.forEach(part -> all.add(part.file()));
-        return all;
-    }
-
-    /** Returns whether the plan needs any of the named objects. */
-    boolean needsAny(Set<String> objects) {
-        return !objects.isEmpty()
-                && allFiles().stream()
-                        .flatMap(file -> file.objects().stream())
-                        .anyMatch(objects::contains);
+        return base.filesWith(log);
     }
 
     /** Names the nearest restore points, as the continuation of an error message. */

@@ -5,12 +5,14 @@ import dev.logkv.ProgressListener;
 import dev.logkv.engine.backup.format.ByteSource;
 import dev.logkv.engine.backup.format.Chunk;
 import dev.logkv.engine.backup.format.RepositoryFiles;
+import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
+import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
-import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.repository.RepositorySite;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.base.encoding.Envelope;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
@@ -24,6 +26,7 @@ import dev.logkv.engine.log.SegmentSizes;
 import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.tree.version.Manifest;
 import dev.logkv.engine.tree.version.StoredManifest;
+import dev.logkv.engine.tree.version.Version;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -46,17 +49,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreRestore {
 
-    /** The last step of a restore. */
-    @FunctionalInterface
-    interface Last {
-        void run() throws IOException;
-    }
+    private static final String NO_ROOM = "the store needs %,d bytes, but only %,d are free in %s";
 
-    private final FileSystem fileSystem;
-    private final Repository repository;
+    private final Source store;
+    private final Inventory inventory;
+    private final ObjectStore objects;
     private final RestorePlan plan;
-    private final List<String> feeds;
-    private final long nowMillis;
+
     private final ProgressCounter progress;
 
     /** The files that an earlier attempt has downloaded. */
@@ -65,23 +64,12 @@ final class StoreRestore {
     /** The file that is being written. */
     private @Nullable StoreFile copy;
 
-    /**
-     * Prepares a restore.
-     *
-     * @param feeds the names of the feeds to mark as lost in the new store
-     */
-    StoreRestore(
-            FileSystem fileSystem,
-            Repository repository,
-            RestorePlan plan,
-            List<String> feeds,
-            long nowMillis,
-            ProgressListener listener) {
-        this.feeds = feeds;
-        this.nowMillis = nowMillis;
-        this.fileSystem = fileSystem;
-        this.repository = repository;
+    /** Prepares a restore into a directory that is empty or does not exist. */
+    StoreRestore(Inventory inventory, RestorePlan plan, Source store, ProgressListener listener) {
+        this.inventory = inventory;
+        this.objects = inventory.repository().objects();
         this.plan = plan;
+        this.store = store;
         this.progress = new ProgressCounter(listener, bytes(plan));
     }
 
@@ -90,15 +78,30 @@ final class StoreRestore {
         return plan.allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
 
+    /** Checks that a store can be restored into a directory. */
+    static void check(Source target) throws IOException {
+        FileSystem fileSystem = target.places().fileSystem();
+        if (target.places().site() instanceof RepositorySite.Local(Path path)
+                && target.realPath().startsWith(fileSystem.realPath(path))) {
+            throw new IllegalArgumentException(
+                    "cannot restore to %s, which is inside the backup directory"
+                            .formatted(target.path()));
+        } else if (fileSystem.isDirectory(target.path())) {
+            try (Directory directory = target.open()) {
+                checkEmpty(directory);
+            }
+        }
+    }
+
     /**
      * Restores the store.
      *
-     * @param target a directory that is empty or does not exist
      * @param branch the branch id of the new store
-     * @param last runs once the store is complete; if it fails, the whole restore fails
      * @return the end of the new store's log
      */
-    LogEnd run(Path target, UUID branch, Last last) throws IOException {
+    LogEnd run(UUID branch) throws IOException {
+        FileSystem fileSystem = store.places().fileSystem();
+        Path target = store.path();
         boolean isNew = !fileSystem.isDirectory(target);
         LogEnd end;
         try (Directory directory = fileSystem.openDirectory(target)) {
@@ -109,7 +112,8 @@ final class StoreRestore {
                 keepDownloaded(directory);
                 checkSpace(directory);
                 end = copyAll(directory, branch);
-                last.run();
+                // The new store keeps its log as the original did, once it is backed up.
+                store.hold().mark(plan.backup().heldBytes());
                 directory.delete(StoredManifest.RESTORING);
                 directory.sync();
             } catch (ObjectStore.Failure outage) {
@@ -131,7 +135,7 @@ final class StoreRestore {
     }
 
     /** Checks that a directory is empty, or contains only an interrupted restore. */
-    static void checkEmpty(Directory directory) throws IOException {
+    private static void checkEmpty(Directory directory) throws IOException {
         if (!directory.isEmpty() && !StoredManifest.isRestoring(directory)) {
             throw new IllegalArgumentException(
                     directory.path() + " is not empty; restore into a new or empty directory");
@@ -170,7 +174,7 @@ final class StoreRestore {
             }
             for (Chunk chunk : stored.chunks()) {
                 byte[] content = ByteSource.of(file).read(chunk.offset(), chunk.bytes());
-                if (!repository.objects().digest(content).equals(chunk.digest())) {
+                if (!objects.digest(content).equals(chunk.digest())) {
                     return false;
                 }
                 progress.add(0);
@@ -202,13 +206,7 @@ final class StoreRestore {
         long free = directory.freeBytes();
         if (free < needed) {
             throw new LogKVException.OutOfSpace(
-                    String.format(
-                            Locale.ROOT,
-                            "the store needs %,d bytes, but only %,d are free in %s",
-                            needed,
-                            free,
-                            directory.path()),
-                    null);
+                    String.format(Locale.ROOT, NO_ROOM, needed, free, directory.path()), null);
         }
     }
 
@@ -219,8 +217,8 @@ final class StoreRestore {
         directory.sync();
         // Copy the log first, because a running backup soon replaces the log's newest chunks.
         LogEnd end = copyLast(directory);
-        try (Transfers syncs = repository.objects().transfers(progress);
-                var downloads = new Downloads(repository.objects(), progress)) {
+        try (Job syncs = new Job(objects, progress);
+                var downloads = new Downloads(objects, progress)) {
             for (StoredPart part : plan.log().reversed().subList(1, plan.log().size())) {
                 // Shrinking changes the header. An empty segment must keep its header, because the
                 // next segment records that header's checksum.
@@ -229,26 +227,25 @@ final class StoreRestore {
                     downloads.add(part.file(), writer(directory, part.file(), mayShrink, syncs));
                 }
             }
-            for (StoredFile file : plan.files()) {
+            for (StoredFile file : plan.base().files()) {
                 if (!kept.contains(file)) {
                     downloads.add(file, writer(directory, file, false, syncs));
                 }
             }
-            downloads.finish();
+            downloads.job().finish();
             syncs.finish();
         } finally {
             if (copy != null) {
                 copy.close();
             }
         }
-        LostFeeds.mark(directory, plan.backup().storeId(), feeds, nowMillis);
+        StoredBackup backup = plan.backup();
+        List<String> feeds = inventory.contents().feedsFrom(backup);
+        LostFeeds.mark(directory, backup.storeId(), feeds, store.millis());
         directory.sync();
+        Version version = plan.base().version().in(branch);
         try (Manifest manifest =
-                Manifest.create(
-                        directory,
-                        plan.backup().storeId(),
-                        plan.backup().hashSeed(),
-                        plan.version().in(branch))) {
+                Manifest.create(directory, backup.storeId(), backup.hashSeed(), version)) {
             manifest.recordLogEnd();
         }
         return end;
@@ -259,9 +256,7 @@ final class StoreRestore {
         StoredPart last = plan.log().getLast();
         try (Arena arena = Arena.ofConfined();
                 StoreFile file = directory.create(RepositoryFiles.storeName(last.file().name()))) {
-            IntactLog log =
-                    IntactLog.load(
-                            repository.objects(), plan.backup().storeId(), last, Map.of(), arena);
+            IntactLog log = IntactLog.load(inventory, plan.backup(), last, arena);
             log.checkReaches(plan.sequence(), last.file().name());
             LogEnd end = log.endAt(plan.sequence());
             file.write(0, log.bytes().asSlice(0, end.usedBytes()));
@@ -278,7 +273,7 @@ final class StoreRestore {
      * synced in the background while the next file is downloaded.
      */
     private Downloads.Target writer(
-            Directory directory, StoredFile stored, boolean mayShrink, Transfers syncs) {
+            Directory directory, StoredFile stored, boolean mayShrink, Job syncs) {
         return (offset, piece) -> {
             if (offset == 0) {
                 copy = directory.create(RepositoryFiles.storeName(stored.name()));
@@ -291,16 +286,16 @@ final class StoreRestore {
                 }
                 syncs.finish();
                 copy = null;
-                syncs.submit(
-                        () -> {
-                            try (file) {
-                                file.fsync();
-                                return stored;
-                            }
-                        },
-                        ignored -> {});
+                syncs.submit(() -> syncAndClose(file), _ -> {});
             }
         };
+    }
+
+    private static StoreFile syncAndClose(StoreFile file) throws IOException {
+        try (file) {
+            file.fsync();
+            return file;
+        }
     }
 
     /**

@@ -1,22 +1,18 @@
 package dev.logkv.engine.backup.restore;
 
-import dev.logkv.LogKVException;
 import dev.logkv.engine.backup.format.History;
 import dev.logkv.engine.backup.format.Lineage;
 import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.format.Timeline;
-import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.restore.ClockReadings.Bounds;
 import dev.logkv.engine.backup.restore.ClockReadings.Reading;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,16 +30,18 @@ final class TimeSearch {
     /** The most times that are tried in each direction to find one that can be restored. */
     private static final int PROBES_MAX = 8;
 
-    private final Repository repository;
+    private final Inventory inventory;
     private final RepositoryListing contents;
     private final long millis;
-    private final long nowMillis;
-    private final Map<String, LogKVException.Corruption> lost;
 
     /** Times around the target time that may be restorable, from all timelines searched. */
     private final NavigableSet<Long> nearby = new TreeSet<>();
 
-    private record Candidate(Timeline timeline, Bounds bounds) {}
+    private record Candidate(Timeline timeline, Bounds bounds) {
+        int line() {
+            return timeline.line();
+        }
+    }
 
     /** Thrown if the state at the target time is unknown. */
     private static final class Refusal extends Exception {
@@ -58,23 +56,11 @@ final class TimeSearch {
         }
     }
 
-    /**
-     * Creates a search.
-     *
-     * @param millis the target time
-     * @param lost receives the objects that the plans need, and that turn out to be lost
-     */
-    TimeSearch(
-            Repository repository,
-            RepositoryListing contents,
-            long millis,
-            long nowMillis,
-            Map<String, LogKVException.Corruption> lost) {
-        this.lost = lost;
-        this.repository = repository;
-        this.contents = contents;
+    /** Creates a search for a time. The inventory receives the objects that turn out to be lost. */
+    TimeSearch(Inventory inventory, long millis) {
+        this.inventory = inventory;
+        this.contents = inventory.contents();
         this.millis = millis;
-        this.nowMillis = nowMillis;
     }
 
     /**
@@ -125,10 +111,10 @@ final class TimeSearch {
     private @Nullable String nearest(int line, NavigableSet<Long> times) throws IOException {
         Long time = times.higher(millis);
         for (int probes = 0; time != null && probes < PROBES_MAX; probes++) {
-            var search = new TimeSearch(repository, contents, time, nowMillis, new HashMap<>());
+            var search = new TimeSearch(inventory.fresh(), time);
             try {
                 long sequence = search.state(line).after();
-                if (search.lost.isEmpty()) {
+                if (search.inventory.lost().isEmpty()) {
                     return RestorePlan.words(time, sequence);
                 }
             } catch (Refusal refusal) {
@@ -151,15 +137,13 @@ final class TimeSearch {
         Candidate candidate = candidate(timeline);
         Reading state = stateOf(candidate, List.of());
         if (isMisleading(candidate)) {
+            String text =
+                    timeline.isOfReplica()
+                            ? "timeline %s does not cover %s: its replica may have been behind until %s. Omit --line, or restore to a sequence number"
+                            : "timeline %s did not exist at %s: its store was restored at %s; choose an earlier timeline";
+            Instant start = Instant.ofEpochMilli(timeline.fork().millis());
             throw new IllegalArgumentException(
-                    String.format(
-                            Locale.ROOT,
-                            timeline.isOfReplica()
-                                    ? "timeline %s does not cover %s: its replica may have been behind until %s. Omit --line, or restore to a sequence number"
-                                    : "timeline %s did not exist at %s: its store was restored at %s; choose an earlier timeline",
-                            timeline.line(),
-                            time(),
-                            Instant.ofEpochMilli(timeline.fork().millis())));
+                    String.format(Locale.ROOT, text, timeline.line(), time(), start));
         }
         return state;
     }
@@ -184,8 +168,7 @@ final class TimeSearch {
         List<Candidate> inUse =
                 existing.stream()
                         .filter(other ->
-                                other.timeline.line() == newest.timeline.line()
-                                        || isInUseLater(other))
+                                other.line() == newest.line() || other.bounds.next() != null)
                         .toList();
         if (inUse.size() > 1) {
             throw new Refusal(
@@ -196,11 +179,11 @@ final class TimeSearch {
     }
 
     private Candidate candidate(Timeline timeline) throws IOException {
-        ClockReadings readings = new ClockReadings(millis, lost);
+        ClockReadings readings = new ClockReadings(millis, inventory);
         for (History history : History.all(contents.backups(), timeline::has).reversed()) {
-            readings.add(history, timeline, repository);
+            readings.add(history, timeline);
         }
-        Bounds bounds = readings.bounds(nowMillis);
+        Bounds bounds = readings.bounds();
         nearby.addAll(bounds.nearby());
         if (timeline.fork().isExact()) {
             nearby.add(timeline.fork().millis());
@@ -218,10 +201,6 @@ final class TimeSearch {
                         ? millis >= fork.millis()
                                 && (last != null || !candidate.timeline.isOfReplica())
                         : last != null && last.millis() > fork.millis());
-    }
-
-    private static boolean isInUseLater(Candidate candidate) {
-        return candidate.bounds.next() != null;
     }
 
     /**
@@ -256,7 +235,7 @@ final class TimeSearch {
                             .formatted(time()),
                     ". In timeline %s, the clock passes that time at the sequence numbers %s; you can also restore to a sequence number, or a backup by its number"
                             .formatted(
-                                    candidate.timeline.line(),
+                                    candidate.line(),
                                     bounds.crossings().stream().limit(CROSSINGS_MAX).toList()));
         }
         throw new Refusal(
@@ -280,7 +259,7 @@ final class TimeSearch {
 
     private static String lines(List<Candidate> candidates) {
         return candidates.stream()
-                .map(candidate -> "timeline " + candidate.timeline.line())
+                .map(candidate -> "timeline " + candidate.line())
                 .collect(Collectors.joining(" and "));
     }
 

@@ -1,9 +1,12 @@
 package dev.logkv.engine.backup.writer;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.logkv.Backup;
 import dev.logkv.LogKVException;
 import dev.logkv.ProgressListener;
+import dev.logkv.engine.backup.format.Head;
 import dev.logkv.engine.backup.format.RepositoryFiles;
-import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.format.StoredPart;
@@ -12,27 +15,20 @@ import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Ownership;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.RepositoryPaths;
-import dev.logkv.engine.backup.repository.Transfers;
-import dev.logkv.engine.backup.repository.Transfers.Sink;
-import dev.logkv.engine.base.entry.SegmentId;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.base.fs.Cleanup;
-import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.log.LogAnchor;
-import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.store.checkpoint.StoredState.LogPart;
-import dev.logkv.engine.table.format.TableFiles;
-import dev.logkv.engine.tree.version.Run;
-import dev.logkv.engine.tree.version.SegmentMeta;
-import dev.logkv.engine.tree.version.TableMeta;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -47,26 +43,24 @@ public final class BackupWriter implements AutoCloseable {
     private static final String GAP =
             "the backup is complete, but some points in time before it cannot be restored: ";
 
-    private final RepositoryPaths places;
-    private final Path store;
     private final Repository repository;
     private final StoredState state;
     private final Request request;
     private final Ownership.Accepted accepted;
-    private final RepositoryListing contents;
-    private final ProgressCounter progress;
-    private final LogIntake logs;
+
+    private final Intake intake;
     private final Job job;
     private final List<String> warnings = new ArrayList<>();
 
-    /** The names of the tables and value segments in the store, in the version's order. */
-    private final List<String> names = new ArrayList<>();
+    /** The sizes of the store's tables and value segments, by name. */
+    private final Map<String, Long> sizes;
 
     // The files that need no comparison, and the files that are done, by their names in the store.
     private final Map<String, StoredFile> unchanged = new HashMap<>();
     private final Map<String, StoredFile> taken = new HashMap<>();
 
     private final List<StoredPart> parts = new ArrayList<>();
+    private final long beganNanos = System.nanoTime();
     private boolean hasBegunToJoin;
 
     /**
@@ -88,64 +82,57 @@ public final class BackupWriter implements AutoCloseable {
      * The result of a backup.
      *
      * @param newBytes the bytes added to the repository or rewritten
+     * @param sharedBytes the bytes shared with earlier backups
      */
-    public record Written(StoredBackup backup, long newBytes) {
+    public record Written(StoredBackup backup, long newBytes, long sharedBytes, Duration took) {
+        /** Returns the result after more of the log was copied. */
+        public Written extended(StoredBackup longer, long bytes) {
+            return new Written(longer, newBytes + bytes, sharedBytes, took);
+        }
 
-        /**
-         * Returns the number of bytes shared with earlier backups. The result is clamped to 0,
-         * because {@code newBytes} includes log segments that were copied and then left out of the
-         * backup.
-         */
-        public long sharedBytes() {
-            return Math.max(0, backup.namedBytes() - newBytes);
+        public Backup.Created created() {
+            Instant last = Instant.ofEpochMilli(backup.lastMillis());
+            return new Backup.Created(
+                    backup.number(), backup.sequence(), last, newBytes, sharedBytes, took);
         }
     }
 
     private BackupWriter(
-            RepositoryPaths places,
-            Path store,
-            Repository repository,
-            StoredState state,
-            Request request,
-            ProgressListener listener)
+            Repository repository, StoredState state, Request request, ProgressListener listener)
             throws IOException {
-        this.places = places;
-        this.store = store;
+
         this.repository = repository;
         this.state = state;
         this.request = request;
         accepted = repository.writer().accept(repository, state, request.caughtUpMillis);
         if (request.joins) {
-            BeforeLoad.add(
-                    places.fileSystem(),
-                    store,
-                    state,
-                    repository,
-                    accepted,
-                    request.nowMillis,
-                    this::warnOfGap);
+            addBeforeLoad();
         } else {
             warnings.add(GAP + "the repository has no room for their log");
         }
-        contents = repository.contents();
-        progress = new ProgressCounter(listener, bytes(state));
-        logs = new LogIntake(repository, state.storeId(), state::newArena, progress);
-        job = new Job(repository.objects(), progress);
+
+        sizes = Source.sizes(state.version());
+        long bytes =
+                sizes.values().stream().mapToLong(Long::longValue).sum()
+                        + state.log().stream().mapToLong(LogPart::usedBytes).sum();
+
+        intake = new Intake(repository, state.storeId(), state::newArena);
+        job = new Job(repository.objects(), new ProgressCounter(listener, bytes));
     }
 
     /**
-     * Makes a whole backup.
+     * Claims the repository, and makes a whole backup.
      *
      * @throws IllegalArgumentException if the store is not accepted
      */
-    public static Written backUp(
-            RepositoryPaths places,
-            Path store,
-            Repository repository,
-            Request request,
-            ProgressListener listener)
+    public static Written backUp(Repository repository, Head.Claim claim, ProgressListener listener)
             throws IOException {
-        try (BackupWriter writer = begin(places, store, repository, request, listener)) {
+        repository.claim(claim);
+        // Unlike in a continuous backup, no later backup would upload missing objects again.
+        boolean lists = repository.isSlowToList();
+        var request =
+                new Request(repository.source().millis(), false, OptionalLong.empty(), lists, true);
+        try (BackupWriter writer = begin(repository, request, listener)) {
             while (!writer.job.isDone()) {
                 writer.job.advance();
                 repository.beatIfDue(0);
@@ -160,15 +147,12 @@ public final class BackupWriter implements AutoCloseable {
      * @throws IllegalArgumentException if the store is not accepted
      */
     public static BackupWriter begin(
-            RepositoryPaths places,
-            Path store,
-            Repository repository,
-            Request request,
-            ProgressListener listener)
-            throws IOException {
-        StoredState state = StoredState.open(places.fileSystem(), store, request.nowMillis);
+            Repository repository, Request request, ProgressListener listener) throws IOException {
+        Source source = repository.source();
+        StoredState state =
+                StoredState.open(source.places().fileSystem(), source.path(), request.nowMillis);
         try {
-            var writer = new BackupWriter(places, store, repository, state, request, listener);
+            var writer = new BackupWriter(repository, state, request, listener);
             writer.plan();
             return writer;
         } catch (Throwable failure) {
@@ -198,34 +182,48 @@ public final class BackupWriter implements AutoCloseable {
     }
 
     /** Lets the backup share some of the files that it has not begun, without reading them. */
-    public void share(UnchangedFiles files) throws IOException {
-        for (StoredFile file : files.find(state, accepted.previous())) {
-            unchanged.put(RepositoryFiles.storeName(file.name()), file);
+    public void share(List<StoredFile> files) {
+        files.forEach(file -> unchanged.put(RepositoryFiles.storeName(file.name()), file));
+    }
+
+    /** Shares the {@link UnchangedFiles} of the backup whose log the store continues. */
+    public void shareUnchanged() throws IOException {
+        StoredBackup previous = accepted.previous();
+        if (previous != null) {
+            share(UnchangedFiles.of(previous, state.version(), repository.objects()));
         }
     }
 
     /** Commits the backup, once its job is done. */
     public Written commit() throws IOException {
         assert job.isDone();
+        List<StoredFile> files =
+                sizes.keySet().stream().map(name -> requireNonNull(taken.get(name))).toList();
         var backup =
                 new StoredBackup(
                         repository.contents().nextNumber(),
                         state.storeId(),
                         state.hashSeed(),
                         request.nowMillis,
-                        places.hold(store).bytes(),
+                        repository.source().hold().bytes(),
                         state.version(),
-                        names.stream().map(taken::get).map(Objects::requireNonNull).toList(),
+                        files,
                         parts,
                         accepted.lineage(),
                         request.isExtra,
-                        places.feeds(store));
+                        state.feeds());
         state.checkNotRecycled();
 
         backup = caughtUp(backup, repository.kept());
         repository.commit(backup);
         repository.objects().warnings.addAll(warnings);
-        return new Written(backup, progress.newBytes());
+        // The new bytes include log segments that were copied and then left out of the backup.
+        long shared = Math.max(0, backup.namedBytes() - job.progress.newBytes());
+        return new Written(
+                backup,
+                job.progress.newBytes(),
+                shared,
+                Duration.ofNanos(System.nanoTime() - beganNanos));
     }
 
     @Override
@@ -256,72 +254,62 @@ public final class BackupWriter implements AutoCloseable {
                 : backup.with(parts, previous.madeMillis(), backup.feeds());
     }
 
-    /** Returns the approximate number of bytes that a backup reads from the store. */
-    private static long bytes(StoredState state) {
-        long bytes = 0;
-        for (Run run : state.version().runs()) {
-            for (TableMeta table : run.tables()) {
-                bytes += table.properties().fileBytes();
+    /**
+     * Writes an extra backup that keeps the points in time between the last backup and a bulk load
+     * restorable, if the store has retained their log. The log cannot be replayed across a load, so
+     * this backup does not cover them, yet they are what a user needs to undo the load. The extra
+     * backup has the tables of the last one, and the log up to the load.
+     */
+    private void addBeforeLoad() throws IOException {
+        StoredBackup previous = accepted.previous();
+        List<LogPart> log = state.kept().isEmpty() ? state.log() : state.kept();
+        LogAnchor begin = LogAnchor.at(log.getFirst().header());
+        if (previous == null
+                || !begin.isAfterLoad()
+                || begin.number() <= previous.end().segment()) {
+            return;
+        }
+        StoredBackup extra =
+                previous.asExtra(repository.contents().nextNumber(), accepted.lineage());
+        try (LogTail tail = LogTail.open(repository, extra)) {
+            if (tail != null) {
+                tail.copyToLoad(request.nowMillis);
+            }
+        } catch (LogKVException.Corruption cause) {
+            warnOfGap(cause);
+        } catch (IOException e) {
+            // The backup of the current state is complete without a log that the store has deleted.
+            if (!(e instanceof LogGap) && !FileFailure.isMissing(e)) {
+                throw e;
             }
         }
-        for (SegmentMeta segment : state.version().segments()) {
-            bytes += segment.fileBytes();
-        }
-        for (LogPart part : state.log()) {
-            bytes += part.usedBytes();
-        }
-        return bytes;
     }
 
-    private void plan() {
+    private void plan() throws IOException {
         if (request.lists) {
             job.add(repository.objects().listing());
         }
-        var files = new FileIntake(repository, state, progress);
-        for (Run run : state.version().runs()) {
-            for (TableMeta table : run.tables()) {
-                planFile(
-                        TableFiles.name(table.number()),
-                        table.properties().fileBytes(),
-                        (ignored, file, sink) -> files.table(file, table.number(), sink));
-            }
-        }
-        for (SegmentMeta segment : state.version().segments()) {
-            planFile(
-                    SegmentFiles.name(segment.id()),
-                    segment.fileBytes(),
-                    (transfers, file, sink) ->
-                            SegmentId.isOfLog(segment.id())
-                                    ? logs.takeSealed(transfers, file, segment.id(), sink)
-                                    : files.values(file, segment.id(), sink));
-        }
+        sizes.forEach((name, bytes) -> job.add(_ -> take(name, bytes)));
         // A part of the log may be one of these segments, so wait until they are stored.
         job.add(Job.afterRequests(ignored -> null));
-        for (LogPart part : joining(request.joins ? state.kept() : List.of())) {
-            job.add(transfers -> join(transfers, part));
-        }
+        // Flushed segments that continue no backup are redundant with the tables.
+        List<StoredBackup> earlier = request.joins ? repository.contents().backups() : List.of();
+        state.kept().stream()
+                .dropWhile(part -> !joins(LogAnchor.at(part.header()), earlier))
+                .forEach(part -> job.add(_ -> join(part)));
         for (LogPart part : state.log()) {
-            job.add(transfers -> logs.take(transfers, part, parts::add));
+            job.add(_ -> intake.take(job, part, parts::add));
         }
     }
 
-    /** Starts to copy one kind of file. */
-    private interface Intake {
-        Job.@Nullable Task take(Transfers transfers, StoreFile file, Sink<StoredFile> sink)
-                throws IOException;
-    }
-
-    private void planFile(String name, long bytes, Intake intake) {
-        names.add(name);
-        job.add(transfers -> {
-            StoredFile same = unchanged.get(name);
-            if (same == null || !repository.objects().hasAll(same)) {
-                return intake.take(transfers, state.file(name), file -> taken.put(name, file));
-            }
+    private Job.@Nullable Task take(String name, long bytes) throws IOException {
+        StoredFile same = unchanged.get(name);
+        if (same != null && repository.objects().hasAll(same)) {
             taken.put(name, same);
-            progress.add(bytes);
+            job.progress.add(bytes);
             return null;
-        });
+        }
+        return intake.take(job, state.file(name), file -> taken.put(name, file));
     }
 
     /**
@@ -329,13 +317,13 @@ public final class BackupWriter implements AutoCloseable {
      * Corruption in it just leaves a gap: the store does not need the segment, and a power failure
      * may lose its tail if no hold covered it.
      */
-    private Job.@Nullable Task join(Transfers transfers, LogPart part) throws IOException {
+    private Job.@Nullable Task join(LogPart part) throws IOException {
         hasBegunToJoin = true;
         try {
-            return logs.takeUnread(transfers, part, parts::add);
+            return intake.takeUnread(job, part, parts::add);
         } catch (LogKVException.Corruption damaged) {
             warnOfGap(damaged);
-            transfers.deliver(parts, List::clear);
+            job.deliver(parts, List::clear);
             return null;
         }
     }
@@ -344,30 +332,11 @@ public final class BackupWriter implements AutoCloseable {
         warnings.add(GAP + cause.getMessage());
     }
 
-    /**
-     * Returns the flushed segments that connect this backup to earlier ones. The others are
-     * redundant with the tables.
-     */
-    private List<LogPart> joining(List<LogPart> kept) {
-        int first = 0;
-        while (first < kept.size() && !joins(LogAnchor.at(kept.get(first).header()))) {
-            first++;
-        }
-        return kept.subList(first, kept.size());
-    }
-
-    private boolean joins(LogAnchor begin) {
-        return contents.backups().stream()
+    private boolean joins(LogAnchor begin, List<StoredBackup> backups) {
+        return backups.stream()
                 .filter(backup -> backup.storeId().equals(state.storeId()))
                 .anyMatch(backup ->
                         backup.version().log().equals(begin)
-                                || backup.parts().stream().anyMatch(part -> joins(begin, part)));
-    }
-
-    private static boolean joins(LogAnchor begin, StoredPart part) {
-        return part.begin().equals(begin)
-                || (begin.previousNumber() == part.number()
-                        && begin.previousBytes() == part.file().bytes()
-                        && begin.previousChecksum() == part.lastChecksum());
+                                || backup.parts().stream().anyMatch(part -> part.meets(begin)));
     }
 }

@@ -9,7 +9,6 @@ import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Pace;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +31,7 @@ final class ChunkUpload implements Job.Task {
      * @param name the file's name in the store
      * @param candidates the stored files whose chunks the source may share
      */
-    record Source(String name, ByteSource content, long bytes, List<StoredFile> candidates) {}
+    record Input(String name, ByteSource content, long bytes, List<StoredFile> candidates) {}
 
     private record Stored(Chunk chunk, int newBytes) {}
 
@@ -41,11 +40,11 @@ final class ChunkUpload implements Job.Task {
 
     private final Repository repository;
     private final ObjectStore objects;
-    private final ProgressCounter progress;
-    private final Source source;
+
+    private final Input source;
     private final StoredFile prefix;
     private final CRC32C checksum;
-    private final Transfers.Sink<StoredFile> sink;
+    private final Job.Sink<StoredFile> sink;
     private final List<Chunk> chunks;
     private final long start;
     private long offset;
@@ -60,14 +59,13 @@ final class ChunkUpload implements Job.Task {
      */
     ChunkUpload(
             Repository repository,
-            ProgressCounter progress,
-            Source source,
+            Input source,
             StoredFile prefix,
             CRC32C checksum,
-            Transfers.Sink<StoredFile> sink) {
+            Job.Sink<StoredFile> sink) {
         this.repository = repository;
         this.objects = repository.objects();
-        this.progress = progress;
+
         this.source = source;
         this.prefix = prefix;
         this.checksum = checksum;
@@ -79,15 +77,14 @@ final class ChunkUpload implements Job.Task {
     }
 
     @Override
-    public boolean isReady(Transfers transfers) throws IOException {
+    public boolean isReady(Job job) throws IOException {
         int bytes = cut().uploadedBytes;
-        return (bytes == 0 || transfers.bytes() + bytes <= objects.pace().windowBytes())
-                && transfers.hasRoom();
+        return (bytes == 0 || job.bytes() + bytes <= objects.pace().windowBytes()) && job.hasRoom();
     }
 
     @Override
-    public Job.@Nullable Task run(Transfers transfers) throws IOException {
-        if (transfers.bytes() == 0) {
+    public Job.@Nullable Task run(Job job) throws IOException {
+        if (job.bytes() == 0) {
             repository.measureLatencyIfDue();
         }
         long at = offset;
@@ -97,10 +94,10 @@ final class ChunkUpload implements Job.Task {
         checksum.update(content, old, content.length - old);
         offset += content.length;
         long generation = repository.generation();
-        transfers.submit(
+        job.submit(
                 () -> store(at, content, generation),
                 cut.uploadedBytes,
-                stored -> add(stored, old));
+                stored -> add(stored, old, job.progress));
         return offset < source.bytes ? this : null;
     }
 
@@ -134,24 +131,21 @@ final class ChunkUpload implements Job.Task {
                 .filter(chunk -> chunk.offset() == at);
     }
 
-    /** Runs on a {@link Transfers} thread. */
+    /** Runs on a {@link Job} thread. */
     private Stored store(long at, byte[] content, long generation) throws IOException {
         UUID digest = objects.digest(content);
+        var fresh =
+                new Chunk(
+                        at, content.length, digest, generation, RepositoryFiles.isLog(source.name));
         Chunk chunk =
                 knownAt(at)
                         .filter(known -> known.digest().equals(digest))
                         .findFirst()
-                        .orElse(
-                                new Chunk(
-                                        at,
-                                        content.length,
-                                        digest,
-                                        generation,
-                                        RepositoryFiles.isLog(source.name)));
+                        .orElse(fresh);
         return new Stored(chunk, objects.ensure(chunk.name(source.name), content));
     }
 
-    private void add(Stored stored, int oldBytes) throws IOException {
+    private void add(Stored stored, int oldBytes, ProgressCounter progress) throws IOException {
         chunks.add(stored.chunk);
         progress.addNew(stored.newBytes);
         if (stored.chunk.end() == source.bytes) {

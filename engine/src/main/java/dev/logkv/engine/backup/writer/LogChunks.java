@@ -7,9 +7,7 @@ import dev.logkv.engine.backup.format.StoredFile;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.Pace;
-import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import java.io.IOException;
@@ -43,15 +41,13 @@ final class LogChunks {
 
     private final Repository repository;
     private final ObjectStore objects;
-    private final ProgressCounter progress;
 
     /** The last segment copied, with its running checksum, so that copying can resume there. */
     private @Nullable Prefix last;
 
-    LogChunks(Repository repository, ProgressCounter progress) {
+    LogChunks(Repository repository) {
         this.repository = repository;
         this.objects = repository.objects();
-        this.progress = progress;
     }
 
     /**
@@ -59,57 +55,51 @@ final class LogChunks {
      * that continues, if any. No other upload of that segment may be running.
      */
     Job.@Nullable Task take(
-            Transfers transfers,
+            Job job,
             ByteSource segment,
             SegmentHeader header,
             long bytes,
-            Transfers.Sink<StoredFile> sink)
+            Job.Sink<StoredFile> sink)
             throws IOException {
         Prefix prefix = last;
         last = null;
         if (prefix == null || !prefix.header.equals(header) || prefix.file.bytes() > bytes) {
-            prefix = find(segment, header, bytes);
+            prefix = find(job, segment, header, bytes);
         }
         CRC32C checksum = prefix.checksum;
-        Transfers.Sink<StoredFile> recorder =
+        Job.Sink<StoredFile> recorder =
                 taken -> {
                     repository.known().add(taken);
                     last = new Prefix(header, taken, checksum);
                     sink.accept(taken);
                 };
         if (prefix.file.bytes() == bytes) {
-            transfers.deliver(prefix.file, recorder);
+            job.deliver(prefix.file, recorder);
             return null;
         }
-        return new ChunkUpload(
-                repository,
-                progress,
-                new ChunkUpload.Source(
-                        SegmentFiles.name(header.number()), segment, bytes, List.of()),
-                kept(segment, prefix.file, bytes),
-                checksum,
-                recorder);
+        var source =
+                new ChunkUpload.Input(
+                        SegmentFiles.name(header.number()), segment, bytes, List.of());
+        StoredFile kept = kept(segment, prefix.file, bytes);
+        return new ChunkUpload(repository, source, kept, checksum, recorder);
     }
 
-    private Prefix find(ByteSource segment, SegmentHeader header, long bytes) throws IOException {
+    private Prefix find(Job job, ByteSource segment, SegmentHeader header, long bytes)
+            throws IOException {
         for (StoredFile variant : repository.known().of(SegmentFiles.name(header.number()))) {
             long common = Math.min(variant.bytes(), bytes);
             List<Chunk> chunks =
                     variant.chunks().stream().filter(chunk -> chunk.offset() < common).toList();
             CRC32C checksum = new CRC32C();
-            if (chunks.isEmpty()
-                    ? objects.startsLike(variant.name(), segment, common, checksum, progress)
-                    : share(segment, variant.name(), chunks, common, checksum)) {
-                return new Prefix(
-                        header,
-                        new StoredFile(variant.name(), common, (int) checksum.getValue(), chunks),
-                        checksum);
+            if (!chunks.isEmpty()
+                    && share(job, segment, variant.name(), chunks, common, checksum)) {
+                var file =
+                        new StoredFile(variant.name(), common, (int) checksum.getValue(), chunks);
+                return new Prefix(header, file, checksum);
             }
         }
-        return new Prefix(
-                header,
-                new StoredFile(repository.known().newVariant(header.number()), 0, 0),
-                new CRC32C());
+        String name = repository.known().newVariant(header.number());
+        return new Prefix(header, new StoredFile(name, 0, 0), new CRC32C());
     }
 
     /**
@@ -117,23 +107,27 @@ final class LogChunks {
      * if they are missing from the repository.
      */
     private boolean share(
-            ByteSource segment, String file, List<Chunk> chunks, long bytes, CRC32C checksum)
+            Job job,
+            ByteSource segment,
+            String file,
+            List<Chunk> chunks,
+            long bytes,
+            CRC32C checksum)
             throws IOException {
         for (Chunk chunk : chunks) {
-            byte[] content =
-                    segment.read(
-                            chunk.offset(), (int) (Math.min(chunk.end(), bytes) - chunk.offset()));
+            int length = (int) (Math.min(chunk.end(), bytes) - chunk.offset());
+            byte[] content = segment.read(chunk.offset(), length);
             if (content.length < chunk.bytes()) {
                 if (!startsWith(chunk.name(file), content)) {
                     return false;
                 }
             } else if (objects.digest(content).equals(chunk.digest())) {
-                progress.addNew(objects.ensure(chunk.name(file), content));
+                job.progress.addNew(objects.ensure(chunk.name(file), content));
             } else {
                 return false;
             }
             checksum.update(content);
-            progress.add(content.length);
+            job.progress.add(content.length);
         }
         return true;
     }
@@ -168,9 +162,8 @@ final class LogChunks {
             largest = Math.max(largest, chunks.get(i).bytes());
             long merged = end - chunks.get(i).offset();
             // The new bytes come last, so they wait for the ones that are uploaded again.
-            boolean isSlow =
-                    chunks.getLast().end() - chunks.get(i).offset()
-                            > objects.pace().incrementBytes();
+            long repeated = chunks.getLast().end() - chunks.get(i).offset();
+            boolean isSlow = repeated > objects.pace().incrementBytes();
             if (largest >= LARGE_BYTES || merged > Chunk.BYTES_MAX || isSlow) {
                 break;
             }

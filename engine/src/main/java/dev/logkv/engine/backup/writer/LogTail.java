@@ -8,12 +8,13 @@ import dev.logkv.engine.backup.format.StoredPart;
 import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.base.encoding.Layouts;
 import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
-import dev.logkv.engine.base.fs.FileSystem;
+import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.base.fs.StoreFile;
+import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.LogFiles;
 import dev.logkv.engine.log.LogPosition;
 import dev.logkv.engine.log.RecordFormat;
@@ -27,7 +28,6 @@ import dev.logkv.engine.store.checkpoint.StoredState.LogPart;
 import dev.logkv.engine.tree.version.LiveManifest;
 import dev.logkv.engine.tree.version.StoredManifest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,16 +56,6 @@ public final class LogTail implements AutoCloseable {
     /** A clock that is behind a recorded time by more than this has been set back. */
     private static final long STEP_MILLIS = 2_000;
 
-    /** Thrown if the store deleted a segment before it was copied. */
-    static final class SegmentGone extends IOException {
-
-        private static final long serialVersionUID = 1;
-
-        SegmentGone(long number) {
-            super("a log segment was deleted before it could be copied: " + number);
-        }
-    }
-
     /**
      * A copy of the log up to its end.
      *
@@ -85,11 +75,10 @@ public final class LogTail implements AutoCloseable {
     private record Increment(Job job, List<StoredPart> parts, long knownMillis, boolean isForced) {}
 
     private final Repository repository;
-    private final FileSystem fileSystem;
-    private final Path path;
+
     private final Directory store;
     private final LogFiles log;
-    private final LogIntake intake;
+    private final Intake intake;
     private final BatchReader batches;
     private final ProgressCounter progress = ProgressCounter.none();
     private StoredBackup backup;
@@ -135,20 +124,14 @@ public final class LogTail implements AutoCloseable {
      * @param store opened for reading, with the shared readers' lock; closed with this object
      * @throws LogGap if the store no longer has the log from the end of the backup
      */
-    private LogTail(
-            Repository repository,
-            FileSystem fileSystem,
-            Path path,
-            Directory store,
-            StoredBackup backup)
+    private LogTail(Repository repository, Directory store, StoredBackup backup)
             throws IOException {
         this.repository = repository;
-        this.fileSystem = fileSystem;
-        this.path = path;
+
         this.store = store;
         this.backup = backup;
         this.log = LogFiles.of(store);
-        this.intake = new LogIntake(repository, backup.storeId(), store::newArena, progress);
+        this.intake = new Intake(repository, backup.storeId(), store::newArena);
         this.batches = BatchReader.open(log, backup.storeId(), backup.end());
         this.lastChecksum = backup.parts().getLast().lastChecksum();
         this.lastMillis = backup.lastMillis();
@@ -167,13 +150,12 @@ public final class LogTail implements AutoCloseable {
      *
      * @return null if the store no longer has the log from that position
      */
-    public static @Nullable LogTail open(
-            FileSystem fileSystem, Path store, Repository repository, StoredBackup backup)
+    public static @Nullable LogTail open(Repository repository, StoredBackup backup)
             throws IOException {
-        Directory source = fileSystem.openDirectoryForReading(store);
+        Directory source = repository.source().open();
         try {
             source.share();
-            return new LogTail(repository, fileSystem, store, source, backup);
+            return new LogTail(repository, source, backup);
         } catch (LogGap missed) {
             source.close();
             return null;
@@ -324,8 +306,9 @@ public final class LogTail implements AutoCloseable {
      * Throws if the path no longer leads to the store's directory, as after a link was switched.
      */
     private void checkPath() throws IOException {
-        if (!fileSystem.realPath(store.path()).equals(fileSystem.realPath(path))) {
-            throw new IOException(path + " now refers to another directory");
+        Source source = repository.source();
+        if (!source.places().fileSystem().realPath(store.path()).equals(source.realPath())) {
+            throw new IOException(source.path() + " now refers to another directory");
         }
     }
 
@@ -407,7 +390,7 @@ public final class LogTail implements AutoCloseable {
         if (isLonger) {
             long end = batches.position().segment();
             LongStream.rangeClosed(parts.removeLast().number(), end)
-                    .forEach(number -> job.add(transfers -> take(transfers, number, parts)));
+                    .forEach(number -> job.add(_ -> take(job, number, parts)));
         }
         boolean isForced = isLonger || (recordsTime && knownMillis != backup.madeMillis());
         return new Increment(job, parts, knownMillis, isForced);
@@ -442,7 +425,7 @@ public final class LogTail implements AutoCloseable {
     }
 
     /** Starts to copy the part of one segment that has been read, and adds it to the parts. */
-    private Job.@Nullable Task take(Transfers transfers, long number, List<StoredPart> parts)
+    private Job.@Nullable Task take(Job job, long number, List<StoredPart> parts)
             throws IOException {
         LogPosition end = batches.position();
         SegmentHeader header = log.header(number);
@@ -450,36 +433,25 @@ public final class LogTail implements AutoCloseable {
         boolean hasHeaders = header != null && (next != null || number == end.segment());
         StoreFile file = hasHeaders ? log.open(number) : null;
         if (header == null || file == null) {
-            throw new SegmentGone(number);
+            throw FileFailure.missing(
+                    store.path(), "log segment " + number + " was deleted before it was copied");
         }
         files.add(file);
-        Transfers.Sink<StoredPart> sink =
+        Job.Sink<StoredPart> sink =
                 part -> {
                     RecycleGuard.check(file, number);
                     parts.add(part);
                     files.remove(file);
                     file.close();
                 };
-        if (next == null) {
-            var part =
-                    new LogPart(
-                            header,
-                            end.offset(),
-                            lastChecksum,
-                            end.nextSequence(),
-                            lastMillis,
-                            file);
-            return intake.take(transfers, part, sink);
+        if (next != null) {
+            var part = LogPart.sealed(header, file, LogAnchor.at(next), next.createdMillis());
+            return intake.takeUnread(job, part, sink);
         }
         var part =
                 new LogPart(
-                        header,
-                        next.previousBytes(),
-                        next.previousChecksum(),
-                        next.firstSequence(),
-                        next.createdMillis(),
-                        file);
-        return intake.takeUnread(transfers, part, sink);
+                        header, end.offset(), lastChecksum, end.nextSequence(), lastMillis, file);
+        return intake.take(job, part, sink);
     }
 
     /** Returns the number of bytes copied. */

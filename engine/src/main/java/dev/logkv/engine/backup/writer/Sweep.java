@@ -10,13 +10,12 @@ import dev.logkv.engine.backup.repository.Job;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
-import dev.logkv.engine.backup.repository.Transfers;
+import dev.logkv.engine.backup.writer.RetentionRule.Dated;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prunes old backups and deletes unreferenced files from a repository. A backup is removed from the
@@ -30,13 +29,9 @@ public final class Sweep {
     private int removedCount;
     private boolean isDeferred;
 
-    private Sweep(
-            Repository repository,
-            Set<String> storeFiles,
-            boolean isUrgent,
-            ProgressCounter progress) {
+    private Sweep(Repository repository, Deletion deletion, ProgressCounter progress) {
         this.repository = repository;
-        this.deletion = new Deletion(repository, storeFiles, isUrgent);
+        this.deletion = deletion;
         this.job = new Job(repository.objects(), progress);
     }
 
@@ -45,18 +40,12 @@ public final class Sweep {
      * later needs none of them.
      */
     public static void unneeded(Repository repository) throws IOException {
-        prune(repository, RetentionRule.KEEP_ALL);
+        makeRoom(repository, RetentionRule.KEEP_ALL, Set.of());
     }
 
     /** Returns whether a prune would remove a backup. */
     public static boolean hasExpired(Repository repository, RetentionRule rule) throws IOException {
         return !expired(repository, rule).isEmpty();
-    }
-
-    /** Runs a whole prune; see {@link #begin}. */
-    public static Backup.Pruned prune(Repository repository, RetentionRule rule)
-            throws IOException {
-        return makeRoom(repository, rule, Set.of());
     }
 
     /**
@@ -68,11 +57,12 @@ public final class Sweep {
     public static Backup.Pruned makeRoom(
             Repository repository, RetentionRule rule, Set<String> storeFiles) throws IOException {
         repository.intactHead();
-        var sweep = new Sweep(repository, storeFiles, true, ProgressCounter.none());
+        var deletion = new Deletion(repository, storeFiles, true);
+        var sweep = new Sweep(repository, deletion, ProgressCounter.none());
         try (Job job = sweep.begin(rule)) {
             job.finish();
         }
-        return new Backup.Pruned(sweep.removedCount, sweep.deletion.bytes(), sweep.isDeferred);
+        return new Backup.Pruned(sweep.removedCount, deletion.bytes(), sweep.isDeferred);
     }
 
     /**
@@ -109,7 +99,8 @@ public final class Sweep {
             Set<String> storeFiles,
             ProgressCounter progress)
             throws IOException {
-        return new Sweep(repository, storeFiles, false, progress).begin(rule);
+        return new Sweep(repository, new Deletion(repository, storeFiles, false), progress)
+                .begin(rule);
     }
 
     private Job begin(RetentionRule rule) throws IOException {
@@ -132,13 +123,11 @@ public final class Sweep {
         // Without room for a commit, the deletion makes some for the next prune.
         var ignored = repository.tryCommit(() -> separate(repository));
         job.add(deletion);
-        job.add(this::seal);
+        job.add(_ -> {
+            var _ = repository.tryCommit(repository::seal);
+            return null;
+        });
         return job;
-    }
-
-    private Job.@Nullable Task seal(Transfers unused) throws IOException {
-        var ignored = repository.tryCommit(repository::seal);
-        return null;
     }
 
     /**
@@ -165,7 +154,7 @@ public final class Sweep {
     private static List<Long> expired(Repository repository, RetentionRule rule)
             throws IOException {
         RepositoryListing contents = repository.contents();
-        List<RetentionRule.Dated> backups = RetentionRule.Dated.of(repository.kept());
+        List<Dated> backups = Dated.of(repository.kept());
         if (backups.isEmpty()) {
             return List.of();
         }
@@ -177,16 +166,15 @@ public final class Sweep {
         for (Member other : contents.roster().members()) {
             // A store that has been replaced may return, so its own retention counts too.
             var ofOther = new RetentionRule.ByAge(nowMillis, other.keptMillis());
-            for (RetentionRule.Dated backup : RetentionRule.Dated.of(contents.of(other.series()))) {
-                if (other.series() != repository.series()
-                        && other.keptMillis() > 0
-                        && !ofOther.isOutdated(backup)) {
+            boolean counts = other.series() != repository.series() && other.keptMillis() > 0;
+            for (Dated backup : Dated.of(contents.of(other.series()))) {
+                if (counts && !ofOther.isOutdated(backup)) {
                     oldest = Math.min(oldest, backup.number());
                 }
             }
         }
         Set<Long> expired = new TreeSet<>();
-        for (RetentionRule.Dated backup : backups) {
+        for (Dated backup : backups) {
             if (backup.number() < oldest) {
                 expired.add(backup.number());
             }

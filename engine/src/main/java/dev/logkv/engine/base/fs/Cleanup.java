@@ -44,17 +44,18 @@ public final class Cleanup {
 
     /** Throws the first failure, if there is one. */
     public void finish() throws IOException {
-        if (failure instanceof IOException e) {
-            throw e;
-        }
-        if (failure instanceof RuntimeException e) {
-            throw e;
-        }
-        if (failure instanceof Error e) {
-            throw e;
-        }
         if (failure != null) {
-            throw new IOException(failure);
+            throw rethrown(failure);
         }
+    }
+
+    /** Throws an unchecked failure, and returns any other as the exception to throw. */
+    public static IOException rethrown(Throwable failure) {
+        return switch (failure) {
+            case IOException e -> e;
+            case RuntimeException e -> throw e;
+            case Error e -> throw e;
+            default -> new IOException(failure);
+        };
     }
 }

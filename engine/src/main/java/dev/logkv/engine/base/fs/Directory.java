@@ -123,6 +123,21 @@ public interface Directory extends AutoCloseable {
         }
     }
 
+    /** Creates or replaces a file atomically and durably, by way of a temporary name. */
+    default void replace(String name, String unfinished, byte[] content) throws IOException {
+        try {
+            try (StoreFile file = create(unfinished)) {
+                file.write(0, MemorySegment.ofArray(content));
+                file.fsync();
+            }
+            rename(unfinished, name);
+        } catch (Throwable failure) {
+            Cleanup.after(failure, () -> deleteIfPresent(unfinished));
+            throw failure;
+        }
+        sync();
+    }
+
     /**
      * Creates a hard link to a file, under the same name, in another directory. The file must not
      * be modified afterwards.

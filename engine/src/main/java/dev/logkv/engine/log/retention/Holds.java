@@ -1,7 +1,6 @@
 package dev.logkv.engine.log.retention;
 
 import dev.logkv.LogKVException;
-import dev.logkv.engine.base.fs.Cleanup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.base.fs.StoreFile;
 import java.io.IOException;
@@ -85,17 +84,7 @@ public final class Holds {
     public void put(Hold hold) throws IOException {
         String unfinished = HoldFiles.unfinishedName(hold.name());
         directory.deleteIfPresent(unfinished); // left by a crash
-        try {
-            try (StoreFile file = directory.create(unfinished)) {
-                file.write(0, MemorySegment.ofArray(HoldFormat.toBytes(hold)));
-                file.fsync();
-            }
-            directory.rename(unfinished, HoldFiles.name(hold.name()));
-        } catch (Throwable failure) {
-            Cleanup.after(failure, () -> directory.deleteIfPresent(unfinished));
-            throw failure;
-        }
-        directory.sync();
+        directory.replace(HoldFiles.name(hold.name()), unfinished, HoldFormat.toBytes(hold));
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.logkv.engine.log.RecycleGuard;
 import dev.logkv.engine.log.SegmentFiles;
 import dev.logkv.engine.log.SegmentHeader;
 import dev.logkv.engine.log.recovery.LogSink;
+import dev.logkv.engine.log.retention.LostFeeds;
 import dev.logkv.engine.log.tailing.LogFollower;
 import dev.logkv.engine.tree.version.LiveManifest;
 import dev.logkv.engine.tree.version.LogReach;
@@ -55,7 +56,19 @@ public final class StoredState implements AutoCloseable {
             int lastChecksum,
             long nextSequence,
             long lastMillis,
-            StoreFile file) {}
+            StoreFile file) {
+        /** Returns a whole segment, given the start of the next one. */
+        public static LogPart sealed(
+                SegmentHeader header, StoreFile file, LogAnchor next, long nextMillis) {
+            return new LogPart(
+                    header,
+                    next.previousBytes(),
+                    next.previousChecksum(),
+                    next.firstSequence(),
+                    nextMillis,
+                    file);
+        }
+    }
 
     /** The maximum number of polls for the writer's fsync: ten seconds in total. */
     private static final int WITNESS_POLLS = 200;
@@ -202,14 +215,7 @@ public final class StoredState implements AutoCloseable {
                 return;
             }
             StoreFile file = file(SegmentFiles.name(next.previousNumber()));
-            kept.addFirst(
-                    new LogPart(
-                            header,
-                            next.previousBytes(),
-                            next.previousChecksum(),
-                            next.firstSequence(),
-                            nextMillis,
-                            file));
+            kept.addFirst(LogPart.sealed(header, file, next, nextMillis));
             next = LogAnchor.at(header);
             nextMillis = header.createdMillis();
         }
@@ -274,6 +280,11 @@ public final class StoredState implements AutoCloseable {
     /** Returns how long it took to make the log durable. */
     public long fsyncNanos() {
         return fsyncNanos;
+    }
+
+    /** Returns the names of the store's feeds. */
+    public List<String> feeds() throws IOException {
+        return LostFeeds.namesIn(directory);
     }
 
     /** Returns the store's directory, opened for reading. */

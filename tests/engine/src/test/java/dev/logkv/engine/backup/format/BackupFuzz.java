@@ -44,7 +44,7 @@ public final class BackupFuzz {
         require(
                 BackupFormat.read(BackupFormat.toBytes(backup), number).equals(backup),
                 "another backup");
-        for (History history : History.all(List.of(backup))) {
+        for (History history : History.all(List.of(backup), _ -> true)) {
             require(history.contains(backup), "a history without its end");
         }
     }
