@@ -69,6 +69,7 @@
         <picocli.version>4.7.7</picocli.version>
         <jline.version>4.7.1</jline.version>
         <fastcsv.version>4.4.1</fastcsv.version>
+        <commons-codec.version>1.23.0</commons-codec.version>
         <commons-io.version>2.22.0</commons-io.version>
         <jackson.version>3.3.1</jackson.version>
         <hash4j.version>0.32.0</hash4j.version>
@@ -221,6 +222,11 @@
                 <groupId>de.siegmar</groupId>
                 <artifactId>fastcsv</artifactId>
                 <version>${fastcsv.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>commons-codec</groupId>
+                <artifactId>commons-codec</artifactId>
+                <version>${commons-codec.version}</version>
             </dependency>
             <dependency>
                 <groupId>commons-io</groupId>

@@ -83,6 +83,11 @@
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>
+        <!-- Double Metaphone, for phonetic search. -->
+        <dependency>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+        </dependency>
         <!-- Vector arithmetic and stemmers, for search. -->
         <dependency>
             <groupId>org.apache.lucene</groupId>

@@ -15,6 +15,7 @@ module dev.logkv.server {
     requires jdk.management; // for Micrometer's JVM metrics
     requires jdk.net; // for the times of TCP keepalive
     requires micrometer.registry.prometheus;
+    requires org.apache.commons.codec;
     requires org.apache.lucene.analysis.common;
     requires org.apache.lucene.core;
     requires tools.jackson.core;

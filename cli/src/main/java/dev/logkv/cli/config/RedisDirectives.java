@@ -31,7 +31,7 @@ final class RedisDirectives {
     /** The directives that have no LogKV setting, and are applied with {@code CONFIG SET}. */
     static final Pattern PARAMETERS =
             Pattern.compile(
-                    "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys|search-default-dialect");
+                    "timeout|lua-time-limit|busy-reply-threshold|slowlog-(log-slower-than|max-len)|latency-monitor-threshold|stream-node-.*|tracking-table-max-keys|search-default-(dialect|scorer)");
 
     private static final Pattern WITHOUT_SETTING =
             Pattern.compile(
@@ -163,7 +163,7 @@ final class RedisDirectives {
             case "acl-pubsub-default" -> "resetchannels";
             case "replicaof", "slaveof" -> "no one";
             case "tls-auth-clients-user" -> "off";
-            case "search-default-scorer" -> "bm25std";
+
             case "search-min-stem-len" -> "4";
             case "tls-session-caching" -> Schema.YES;
             case "cluster-enabled",

@@ -310,9 +310,9 @@ class RedisImportTest {
         writeSnapshot(searchModule(27, 0x108, 0));
         assertThatThrownBy(this::start)
                 .hasMessageContainingAll("'notes'", "synonyms", "FT.DROPINDEX");
-        writeSnapshot(searchModule(27, 0x8, 0x8));
+        writeSnapshot(searchModule(27, 0x208, 0x8));
         assertThatThrownBy(this::start).hasMessageContaining("FT.DROPINDEX");
-        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("'notes'", "PHONETIC");
+        assertThat(messages.toString(StandardCharsets.UTF_8)).contains("'notes'", "TEMPORARY");
         writeSnapshot(searchModule(40, 0x8, 0));
         assertThatThrownBy(this::start).hasMessageContainingAll("'notes'", "version 40");
 

@@ -30,7 +30,7 @@ final class SearchModule {
     /** The options of a field by their bits. The empty ones are internal to Redis. */
     private static final List<String> OPTIONS =
             List.of(
-                    "SORTABLE,NOSTEM,NOINDEX,PHONETIC,,UNF,WITHSUFFIXTRIE,,INDEXEMPTY,INDEXMISSING"
+                    "SORTABLE,NOSTEM,NOINDEX,PHONETIC dm:en,,UNF,WITHSUFFIXTRIE,,INDEXEMPTY,INDEXMISSING"
                             .split(","));
 
     // These are indexed by Redis's numbers for them; the types of fields by their bits.
@@ -130,7 +130,7 @@ final class SearchModule {
         }
         IntStream.range(0, OPTIONS.size())
                 .filter(bit -> (options >>> bit & 1) != 0 && !OPTIONS.get(bit).isEmpty())
-                .forEach(bit -> words.add(OPTIONS.get(bit)));
+                .forEach(bit -> words.addAll(List.of(OPTIONS.get(bit).split(" "))));
         // The remaining numbers only tune Redis's structures, and differ between its versions.
         while (input.peek() != Codes.FIELD_STRING) {
             if (input.peek() == Codes.FIELD_DOUBLE) {

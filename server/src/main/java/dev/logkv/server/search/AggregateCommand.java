@@ -49,6 +49,9 @@ final class AggregateCommand {
     }
 
     void run() {
+        if (query.returnsArrays()) {
+            throw Arguments.unsupported("an aggregation of JSON documents in a DIALECT above 2");
+        }
         query.run((parsed, matches) -> {
             var pipeline =
                     new Pipeline(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Declares the search commands, and runs those that define indexes. */
 public final class IndexCommands {
     private static final String QUERY_OPTIONS =
-            "[VERBATIM] [LANGUAGE language] [SCORER name] [TIMEOUT milliseconds] [PARAMS count name value [name value ...]] [DIALECT number]";
+            "[INKEYS count [key ...]] [INFIELDS count [field ...]] [SLOP count] [INORDER] [VERBATIM] [LANGUAGE language] [SCORER name] [TIMEOUT milliseconds] [PARAMS count name value [name value ...]] [DIALECT number]";
 
     private static final int WAIT_MILLIS_MAX = 60_000;
 
@@ -77,7 +77,7 @@ public final class IndexCommands {
         group.read(
                         "ft.search",
                         -3,
-                        "index query [NOCONTENT] [WITHSCORES] [FILTER field min max] [GEOFILTER field longitude latitude radius <M | KM | MI | FT>] [RETURN count [field ...]] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
+                        "index query [NOCONTENT] [WITHSCORES] [WITHPAYLOADS] [HIGHLIGHT [FIELDS count [field ...]] [TAGS open close]] [SUMMARIZE [FIELDS count [field ...]] [FRAGS count] [LEN count] [SEPARATOR text]] [FILTER field min max] [GEOFILTER field longitude latitude radius <M | KM | MI | FT>] [RETURN count [field ...]] [SORTBY field [ASC | DESC]] [LIMIT offset count] "
                                 + QUERY_OPTIONS)
                 .allKeys()
                 .ordinary()
@@ -90,6 +90,18 @@ public final class IndexCommands {
                 .allKeys()
                 .ordinary()
                 .runs(call -> new AggregateCommand(call, searches).run());
+        group.read("ft.explain", -3, "index query " + QUERY_OPTIONS)
+                .allKeys()
+                .ordinary()
+                .runs(call -> new SearchCommand(call, searches).explain());
+        group.read("ft.mget", -3, "index name [name ...]")
+                .allKeys()
+                .ordinary()
+                .runs(DocumentCommands::get);
+        group.write("ft.del", -3, "index name [DD]")
+                .allKeys()
+                .ordinary()
+                .runs(DocumentCommands::delete);
         var cursors = new CursorCommands(searches.cursors());
         group.read("ft.cursor|read", -4, "index cursor [COUNT count]")
                 .allKeys()

@@ -2,6 +2,7 @@ package dev.logkv.server.search;
 
 import dev.logkv.engine.serving.CacheMiss;
 import dev.logkv.server.command.Call;
+import dev.logkv.server.keyspace.Type;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.resp.RequestParser;
 import dev.logkv.server.resp.Text;
@@ -32,12 +33,17 @@ final class QueryRun {
     private long timeoutMillis;
     private boolean isVerbatim;
     private String language;
-    private Formula formula = Formula.BM25STD;
+    private Formula formula;
+    private List<String> fields = List.of();
+    private int slop = Query.Scoped.ANY_SLOP;
+    private boolean isOrdered;
 
     QueryRun(Call call, Searches searches) {
         this.call = call;
         index = IndexCommands.readable(call, 1);
         dialect = searches.defaultDialect();
+        formula = searches.defaultFormula();
+        timeoutMillis = searches.defaultTimeoutMillis();
         language = index.schema().language();
     }
 
@@ -63,6 +69,11 @@ final class QueryRun {
         return formula;
     }
 
+    /** Returns whether the dialect returns all matches of a JSON path, as an array. */
+    boolean returnsArrays() {
+        return dialect >= 3 && index.schema().type() == Type.JSON;
+    }
+
     /** Reads an option that both commands have, or fails if it is none of them. */
     void readOption(String option, Arguments arguments) {
         switch (option) {
@@ -71,10 +82,14 @@ final class QueryRun {
             case "TIMEOUT" -> timeoutMillis = arguments.count(option, Integer.MAX_VALUE);
             case "DIALECT" -> {
                 dialect = arguments.count(option, Integer.MAX_VALUE);
-                if (dialect != 1 && dialect != 2) {
+                if (dialect < 1 || dialect > 4) {
                     throw Arguments.unsupported("DIALECT " + dialect);
                 }
             }
+            case "INFIELDS" -> fields = arguments.list(option);
+            case "INKEYS" -> filters.add(new Query.Keys(arguments.values(option)));
+            case "SLOP" -> slop = arguments.count(option, Integer.MAX_VALUE);
+            case "INORDER" -> isOrdered = true;
             case "SCORER" -> formula = Formula.named(arguments.keyword(option));
             case "PARAMS" -> {
                 List<String> pairs = arguments.values(option);
@@ -91,6 +106,19 @@ final class QueryRun {
 
     /** Evaluates the query, and passes it and its matches to an action that writes the reply. */
     void run(BiConsumer<Query, Matches> action) {
+        read((query, reader) -> action.accept(query, new Matches(reader, query, stemmer(), null)));
+    }
+
+    /** Replies with the plan of the query. */
+    void explain() {
+        read((query, reader) -> call.reply().bulk(Matches.explain(reader, query, stemmer())));
+    }
+
+    private @Nullable Stemmer stemmer() {
+        return isVerbatim ? null : new Stemmer(language);
+    }
+
+    private void read(BiConsumer<Query, IndexReader> action) {
         var effort = new Effort(call.reply(), timeoutMillis);
         // A search that may have to wait for the build must find that out before it leaves the
         // event loop.
@@ -102,9 +130,7 @@ final class QueryRun {
         Query query = filtered(QueryParser.parse(Text.of(call.argument(2)), parameters, dialect));
         IndexCommands.awaitBuild(index, query::uses, timeoutMillis);
         try (var reader = new IndexReader(call.database(), index, effort)) {
-            action.accept(
-                    query,
-                    new Matches(reader, query, isVerbatim ? null : new Stemmer(language), null));
+            action.accept(query, reader);
         } catch (CacheMiss miss) {
             // Each read depends on earlier ones, so a thread of its own serves best.
             var _ = call.reply().noteLongWork();
@@ -112,12 +138,14 @@ final class QueryRun {
         }
     }
 
+    /** Applies the options that restrict a query. */
     private Query filtered(Query query) {
-        if (filters.isEmpty()) {
-            return query;
-        } else if (query instanceof Query.Nearest(Query filter, Query.Target target, int count)) {
+        if (query instanceof Query.Nearest(Query filter, Query.Target target, int count)) {
             return new Query.Nearest(filtered(filter), target, count);
         }
-        return new Query.And(Stream.concat(Stream.of(query), filters.stream()).toList());
+        var scoped = new Query.Scoped(query, fields, slop, isOrdered);
+        return filters.isEmpty()
+                ? scoped
+                : new Query.And(Stream.concat(Stream.of(scoped), filters.stream()).toList());
     }
 }

@@ -4,11 +4,13 @@ import dev.logkv.server.command.Call;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.search.aggregate.Steps;
 import dev.logkv.server.search.index.Arguments;
+import dev.logkv.server.search.index.Field;
 import dev.logkv.server.search.match.Matches;
 import dev.logkv.server.search.match.Top;
 import dev.logkv.server.search.query.Query;
 import dev.logkv.server.search.query.QueryParser;
 import dev.logkv.server.search.value.Column;
+import dev.logkv.server.search.value.Excerpts;
 import dev.logkv.server.search.value.Result;
 import dev.logkv.server.search.value.Source;
 import dev.logkv.server.search.value.Value;
@@ -34,6 +36,8 @@ final class SearchCommand {
     private final QueryRun query;
     private boolean hasContent = true;
     private boolean hasScores;
+    private boolean hasPayloads;
+    private final Excerpts excerpts = new Excerpts();
 
     /** The columns of {@code RETURN}, or null for the whole document. */
     private @Nullable List<Column> returned;
@@ -51,6 +55,9 @@ final class SearchCommand {
             switch (option) {
                 case "NOCONTENT" -> hasContent = false;
                 case "WITHSCORES" -> hasScores = true;
+                case "WITHPAYLOADS" -> hasPayloads = true;
+                case "HIGHLIGHT" -> excerpts.readHighlight(arguments);
+                case "SUMMARIZE" -> excerpts.readSummarize(arguments);
                 case "WITHCOUNT" -> {} // the total is always exact
                 case "RETURN" -> {
                     returned =
@@ -89,7 +96,12 @@ final class SearchCommand {
         }
     }
 
+    void explain() {
+        query.explain();
+    }
+
     void run() {
+        excerpts.check(query.index().schema());
         query.run((_, matches) -> {
             if (sortBy != null
                     && sortBy.field() == null
@@ -109,14 +121,17 @@ final class SearchCommand {
                     call.reply(),
                     matches.size(),
                     IntStream.range(0, page.length).boxed().toList(),
-                    1 + (hasScores ? 1 : 0) + (hasContent ? 1 : 0),
+                    1 + (hasScores ? 1 : 0) + (hasPayloads ? 1 : 0) + (hasContent ? 1 : 0),
                     position -> {
                         long reserved = budget.reservedBytes();
                         long number = page[position];
                         new Result(
                                         source.key(number),
                                         scores == null ? Double.NaN : scores[position],
-                                        hasContent ? content(source, number, columns) : null)
+                                        hasPayloads,
+                                        hasContent
+                                                ? content(matches, source, number, columns)
+                                                : null)
                                 .writeTo(call.reply());
                         budget.unreserve(budget.reservedBytes() - reserved);
                     });
@@ -170,16 +185,34 @@ final class SearchCommand {
                         .toList();
     }
 
-    private Map<String, Value> content(Source source, long number, List<Column> columns) {
+    private Map<String, Value> content(
+            Matches matches, Source source, long number, List<Column> columns) {
         var values = new LinkedHashMap<String, Value>();
         for (Column column : columns) {
-            Value value = source.stored(number, column);
-            if (value != null && values.putIfAbsent(column.name(), value) == null) {
+            Value value =
+                    query.returnsArrays()
+                            ? source.all(number, column)
+                            : source.stored(number, column);
+            Field field = column.field();
+            if (value != null && !values.containsKey(column.name())) {
                 source.budget().reserve(value.bytes());
+                values.put(
+                        column.name(),
+                        field == null || returned == null
+                                ? value
+                                : excerpts.apply(matches, number, field, value));
             }
         }
         if (returned == null) {
             source.addAll(number, values);
+            for (Field field : query.index().schema().fields()) {
+                values.computeIfPresent(
+                        field.identifier(),
+                        (_, value) -> excerpts.apply(matches, number, field, value));
+            }
+            if (query.returnsArrays()) {
+                values.computeIfPresent("$", (_, whole) -> new Value.Str("[" + whole.text() + "]"));
+            }
         }
         return values;
     }

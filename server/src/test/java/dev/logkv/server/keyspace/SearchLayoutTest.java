@@ -8,6 +8,7 @@ import dev.logkv.Range;
 import dev.logkv.build.GoldenArchive;
 import dev.logkv.server.LogKVServer;
 import dev.logkv.server.resp.Text;
+import dev.logkv.server.search.index.Form;
 import dev.logkv.server.search.index.Stemmer;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.testkit.RespClient;
@@ -135,6 +136,22 @@ class SearchLayoutTest {
         assertThat(digests.toString())
                 .isEqualTo(
                         "{arabic=-718431333, armenian=95542660, basque=-1284539526, catalan=-447146188, danish=-1117140931, dutch=947985300, english=-1429287812, finnish=-581469411, french=354589604, german=1055135969, greek=625911076, hindi=1947086638, hungarian=1765930421, indonesian=288497368, irish=-581369442, italian=-1674313110, lithuanian=448681580, nepali=-1925507754, norwegian=-1199645925, portuguese=-1877039471, romanian=806030915, russian=1185975733, serbian=-1892426597, spanish=454550925, swedish=857347069, tamil=1243815257, turkish=1976198263, yiddish=-1578868166}");
+    }
+
+    @Test
+    void sounds_areThoseOfStoredIndexes() {
+        assertThat(
+                        Stream.of(
+                                        "jo",
+                                        "john",
+                                        "schmidt",
+                                        "thumb",
+                                        "knight",
+                                        "caesar",
+                                        "2027",
+                                        "metaphone")
+                                .map(Form::soundOf))
+                .containsExactly("", "JN", "XMT", "0M", "NT", "SSR", "", "MTFN");
     }
 
     private static void writeExtended(Path store) {

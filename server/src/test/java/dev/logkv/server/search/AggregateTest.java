@@ -92,6 +92,30 @@ class AggregateTest {
                 .contains(error);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            textBlock =
+                    """
+                    COUNT_DISTINCTISH 1 @brand;         2
+                    STDDEV 1 @n;                        1
+                    STDDEV 1 @text;                     0
+                    QUANTILE 2 @n 0;                    1
+                    QUANTILE 2 @n 0.5;                  2
+                    QUANTILE 2 @n 0.7;                  3
+                    FIRST_VALUE 1 @n;                   3
+                    FIRST_VALUE 3 @brand BY @n;         acme
+                    FIRST_VALUE 4 @n BY @brand DESC;    2
+                    FIRST_VALUE 4 @n BY @colors DESC;   3
+                    RANDOM_SAMPLE 2 @n 5;               [3, 1, 2]
+                    RANDOM_SAMPLE 2 @text 1;            [tea]
+                    """)
+    void reducer_givesItsValue(String reducer, String value) {
+        server.expect(
+                "FT.AGGREGATE i * GROUPBY 0 REDUCE " + reducer + " AS x",
+                "[:1, [x, " + value + "]]");
+    }
+
     @Test
     void expression_pastALimit_failsAndWithinItNeedsNoDeepStack() {
         assertThat(

@@ -57,6 +57,30 @@ class BusySearchTest {
     }
 
     @Test
+    void scoresOfCommonWords_afterEachKindOfWrite_areThoseOfANewIndex() {
+        String query = " word0|word1|word2|word3|word4|word5|word6 WITHSCORES NOCONTENT LIMIT 0 1";
+        for (String write :
+                List.of(
+                        "PING",
+                        "HSET k9001 w word6",
+                        "HSET k0 w word6",
+                        "DEL k6",
+                        "HDEL k13 w",
+                        "PEXPIRE k20 1")) {
+            server.run(write);
+            server.advance(2);
+            server.run("FT.CREATE j PREFIX 1 k SCHEMA w TEXT");
+
+            assertThat(server.run("FT.SEARCH i" + query + " INKEYS 1 k27"))
+                    .as(write)
+                    .isEqualTo(server.run("FT.SEARCH j" + query + " INKEYS 1 k27"));
+            // This search is long enough to leave the event loop, and so records its counts.
+            assertThat(server.run("FT.SEARCH i" + query)).startsWith("[:");
+            server.run("FT.DROPINDEX j");
+        }
+    }
+
+    @Test
     void dropWithKeys_letsOthersRunBetweenItsSteps_andLeavesTheIndexUsable() {
         server.run("SET other 1");
         RespClient dropping = beginDrop("i");

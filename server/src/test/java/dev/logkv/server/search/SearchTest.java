@@ -134,8 +134,12 @@ class SearchTest {
                     FT.SEARCH i @n:[nan,1];                       is not a number
                     FT.SEARCH i ismissing(@t);                    INDEXMISSING
                     FT.SEARCH i $p;                               No such parameter
-                    FT.SEARCH i * HIGHLIGHT;                      'HIGHLIGHT' is not supported
-                    FT.SEARCH i * DIALECT 3;                      DIALECT 3 is not supported
+                    FT.SEARCH i * HIGHLIGHT FIELDS 1 nope;        not in the schema
+                    FT.SEARCH i * EXPLAINSCORE;                   'EXPLAINSCORE' is not supported
+                    FT.SEARCH i cat INFIELDS 1 t;                 Expected a TEXT field
+                    FT.CREATE x SCHEMA a TEXT PHONETIC soundex;   dm:en
+                    FT.CONFIG SET DEFAULT_SCORER best;            not supported
+                    FT.SEARCH i * DIALECT 5;                      DIALECT 5 is not supported
                     FT.SEARCH i * LIMIT 0 1000001;                LIMIT must be
                     FT.SEARCH i * SORTBY nope;                    not loaded nor in schema
                     FT.AGGREGATE i * APPLY matched_terms();       'matched_terms' is not supported

@@ -182,7 +182,9 @@ public record IndexDescription(
                         && !flags.contains("CASESENSITIVE");
         boolean isSortable = flags.remove("SORTABLE");
         boolean isUnindexed = flags.remove("NOINDEX");
-        words.addAll(flags);
+        // Every matcher has the same effect, so none is reported.
+        flags.forEach(flag ->
+                words.addAll(flag.equals("PHONETIC") ? List.of(flag, "dm:en") : List.of(flag)));
         words.addAll(
                 !isSortable
                         ? List.of()

@@ -23,6 +23,7 @@ import dev.logkv.server.control.Replication;
 import dev.logkv.server.control.Report;
 import dev.logkv.server.control.client.ConnectionCommands;
 import dev.logkv.server.keyspace.Database;
+import dev.logkv.server.keyspace.Keyspace;
 import dev.logkv.server.measure.Histogram;
 import dev.logkv.server.measure.Samples;
 import dev.logkv.server.measure.Statistics;
@@ -35,6 +36,7 @@ import dev.logkv.server.node.Tracking;
 import dev.logkv.server.rank.RankCache;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.script.Scripts;
+import dev.logkv.server.search.index.Catalog;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,6 +87,7 @@ public final class InfoCommand {
                     new Section("Latencystats", false, (_, report) -> latencies(report)),
                     new Section("Cluster", true, (_, report) -> cluster(report)),
                     new Section("Store", true, (_, report) -> store(report)),
+                    new Section("Search", false, this::search),
                     new Section("Keyspace", true, this::keyspace));
 
     public InfoCommand(
@@ -360,6 +363,16 @@ public final class InfoCommand {
     private void keyspace(Call call, Report report) {
         for (int index = 0; index < call.keyspace().databaseCount(); index++) {
             database(report, index, counts(call, index));
+        }
+    }
+
+    private void search(Call call, Report report) {
+        Keyspace keyspace = call.keyspace();
+        if (deployment.cluster() == null) {
+            IntStream databases = IntStream.range(0, keyspace.databaseCount());
+            report.add(
+                    "search_number_of_indexes",
+                    databases.map(index -> Catalog.of(keyspace.database(index)).size()).sum());
         }
     }
 

@@ -10,6 +10,7 @@ import dev.logkv.server.resp.ReplyBuffer;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.Searches;
 import dev.logkv.server.search.aggregate.Steps;
+import dev.logkv.server.search.match.Formula;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,32 +41,44 @@ public final class SearchSettings {
         return new TreeMap<>(
                 Map.of(
                         "DEFAULT_DIALECT",
-                                Setting.integer(
-                                        "search-default-dialect",
-                                        1,
-                                        2,
-                                        searches::defaultDialect,
-                                        dialect -> searches.setDefaultDialect((int) dialect)),
+                        Setting.integer(
+                                "search-default-dialect",
+                                1,
+                                2,
+                                searches::defaultDialect,
+                                dialect -> searches.setDefaultDialect((int) dialect)),
                         "MAXSEARCHRESULTS",
-                                Setting.fixed(
-                                        "search-max-search-results",
-                                        () -> resultsMax,
-                                        "the limit is fixed"),
+                        Setting.fixed(
+                                "search-max-search-results",
+                                () -> resultsMax,
+                                "the limit is fixed"),
                         "MAXAGGREGATERESULTS",
-                                Setting.fixed(
-                                        "search-max-aggregate-results",
-                                        () -> resultsMax,
-                                        "the limit is fixed"),
+                        Setting.fixed(
+                                "search-max-aggregate-results",
+                                () -> resultsMax,
+                                "the limit is fixed"),
                         "TIMEOUT",
-                                Setting.fixed(
-                                        "search-timeout",
-                                        () -> "0",
-                                        "give each search its own TIMEOUT"),
+                        Setting.integer(
+                                "search-timeout",
+                                0,
+                                Integer.MAX_VALUE,
+                                searches::defaultTimeoutMillis,
+                                searches::setDefaultTimeoutMillis),
+                        "DEFAULT_SCORER",
+                        new Setting(
+                                List.of("search-default-scorer"),
+                                () -> searches.defaultFormula().keyword(),
+                                name -> searches.setDefaultFormula(scorer(name))),
                         "ON_TIMEOUT",
-                                Setting.fixed(
-                                        "search-on-timeout",
-                                        () -> "fail",
-                                        "no result is partial")));
+                        Setting.fixed("search-on-timeout", () -> "fail", "no result is partial")));
+    }
+
+    private static Formula scorer(String name) {
+        try {
+            return Formula.named(name);
+        } catch (CommandException e) {
+            throw new IllegalArgumentException("the scorer is not supported", e);
+        }
     }
 
     private static void get(Call call, Map<String, Setting> byName) {

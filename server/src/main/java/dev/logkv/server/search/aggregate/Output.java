@@ -38,7 +38,7 @@ public record Output(Map<String, Expression> columns, boolean hasAll) {
                     if (hasAll) {
                         source.addAll(row.number(), values);
                     }
-                    new Result(null, Double.NaN, values).writeTo(reply);
+                    new Result(null, Double.NaN, false, values).writeTo(reply);
                     budget.unreserve(budget.reservedBytes() - reserved);
                 });
     }

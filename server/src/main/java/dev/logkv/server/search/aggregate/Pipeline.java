@@ -173,12 +173,9 @@ public final class Pipeline {
 
     private void group(Step.Group group) {
         List<Expression> keys = group.names().stream().map(this::resolve).toList();
-        List<Expression> inputs =
+        List<List<Expression>> inputs =
                 group.reducers().stream()
-                        .<Expression>map(reducer ->
-                                reducer.function() == Reducer.Function.COUNT
-                                        ? (_, _) -> null
-                                        : resolve(reducer.input()))
+                        .map(reducer -> reducer.inputs().stream().map(this::resolve).toList())
                         .toList();
         var grouping = new Stage.Grouping(keys, group.reducers(), inputs, source, () -> slotsMax);
         stages.add(grouping);

@@ -57,7 +57,7 @@ interface Stage {
     final class Grouping implements Stage {
         private final List<Expression> keys;
         private final List<Reducer> reducers;
-        private final List<Expression> inputs;
+        private final List<List<Expression>> inputs;
         private final Source source;
         private final IntSupplier slots;
         private final Map<List<Value>, List<Reducer.State>> groups = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ interface Stage {
         Grouping(
                 List<Expression> keys,
                 List<Reducer> reducers,
-                List<Expression> inputs,
+                List<List<Expression>> inputs,
                 Source source,
                 IntSupplier slots) {
             this.keys = keys;
@@ -155,8 +155,14 @@ interface Stage {
                 groups.put(key, states);
             }
             for (int i = 0; i < reducers.size(); i++) {
-                states.get(i).add(inputs.get(i).of(row, source), source.budget());
+                states.get(i).add(input(i, 0, row), input(i, 1, row), source.budget());
             }
+        }
+
+        private Value input(int reducer, int position, Row row) {
+            List<Expression> own = inputs.get(reducer);
+            Value value = position < own.size() ? own.get(position).of(row, source) : null;
+            return value == null ? new Value.Nil() : value;
         }
     }
 

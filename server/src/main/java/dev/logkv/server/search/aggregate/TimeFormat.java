@@ -15,10 +15,19 @@ import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Formats and parses times in UTC with the directives of C's {@code strftime}. */
 final class TimeFormat {
     private static final int FORMAT_BYTES_MAX = 1024;
+
+    private record Compiled(String format, DateTimeFormatter formatter) {}
+
+    /**
+     * The latest format, which the next row usually has too. Threads may race, because it is
+     * immutable.
+     */
+    private static volatile @Nullable Compiled latest;
 
     private TimeFormat() {}
 
@@ -67,6 +76,15 @@ final class TimeFormat {
     }
 
     private static DateTimeFormatter formatter(String format) {
+        Compiled known = latest;
+        if (known == null || !known.format.equals(format)) {
+            known = new Compiled(format, compile(format));
+            latest = known;
+        }
+        return known.formatter;
+    }
+
+    private static DateTimeFormatter compile(String format) {
         if (format.length() > FORMAT_BYTES_MAX) {
             throw new CommandException(
                     "ERR the format of a time can have at most " + FORMAT_BYTES_MAX + " bytes");

@@ -31,6 +31,7 @@ public record Field(
         SORTABLE,
         UNF,
         NOSTEM,
+        PHONETIC,
         NOINDEX,
         WITHSUFFIXTRIE,
         INDEXEMPTY,

@@ -18,6 +18,7 @@ public final class Heads {
     private static final char MISSING = 4;
     private static final char VECTOR = 5;
     private static final char CODES = 6;
+    private static final char SOUND = 7;
 
     /** The length of the kind and the field's number. */
     private static final int START_CHARS = 3;
@@ -34,9 +35,24 @@ public final class Heads {
         return start(WORD, field) + escape(prefix);
     }
 
-    /** Returns the term of the words that have a stem and differ from it. */
-    public static String stem(Field field, String stem) {
-        return start(STEM, field) + escape(stem) + '\0';
+    /** Returns the term of a word, a stem or a sound. */
+    public static String of(Form form, Field field, String text) {
+        char kind =
+                switch (form) {
+                    case WORD -> WORD;
+                    case STEM -> STEM;
+                    case SOUND -> SOUND;
+                };
+        return start(kind, field) + escape(text) + '\0';
+    }
+
+    /** Returns a term without its field, which is then equal for the same word in all fields. */
+    static String withoutField(String head) {
+        return head.charAt(0) + head.substring(START_CHARS);
+    }
+
+    static boolean isStem(String head) {
+        return head.charAt(0) == STEM;
     }
 
     /** Returns the term of a number. These terms sort like their numbers. */

@@ -9,16 +9,22 @@ import dev.logkv.server.storage.Budget;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import dev.logkv.server.type.KeyChanges;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A search index with its parsed schema. Immutable. */
-public record Index(IndexDefinition definition, Schema schema) {
+/** A search index with its parsed schema. Thread-safe. */
+public record Index(IndexDefinition definition, Schema schema, TermCounts counts) {
     // A step of a build ends after this many keys or writes, which take about a millisecond.
     private static final int STEP_KEYS = 1024;
     private static final int STEP_WRITES = 1024;
     private static final int STEP_BYTES = 256 << 10;
+
+    public Index(IndexDefinition definition, Schema schema) {
+        this(definition, schema, new TermCounts());
+    }
 
     /** Makes the index agree with a key that it {@linkplain Schema#covers covers}. */
     public void update(Item item) {
@@ -36,8 +42,34 @@ public record Index(IndexDefinition definition, Schema schema) {
      * Returns the tags or words of a key's field that are too long for their terms, by those terms.
      */
     public Map<String, String> longWords(Item item, Field field) {
-        return new Postings(item.keyspace(), schema, field, field.valuesIn(item, _ -> {}))
-                .longWords();
+        return postings(item, field).longWords();
+    }
+
+    /**
+     * Returns how often a key's texts have their most frequent term, with the weights of their
+     * fields.
+     */
+    public double frequencyMax(Item item) {
+        var frequencies = new HashMap<String, Double>();
+        for (Field field : schema.textFields()) {
+            var text = (Kind.Text) field.kind();
+            postings(item, field)
+                    .byHead()
+                    .forEach((head, value) -> {
+                        double factor =
+                                Heads.isStem(head) ? text.stemFrequency() : text.frequency();
+                        int count =
+                                value.length == 0
+                                        ? 0
+                                        : Occurrences.decode(value).positions().length;
+                        frequencies.merge(Heads.withoutField(head), factor * count, Double::sum);
+                    });
+        }
+        return frequencies.values().stream().reduce(0.0, Math::max);
+    }
+
+    private Postings postings(Item item, Field field) {
+        return new Postings(item.keyspace(), schema, field, field.valuesIn(item, _ -> {}));
     }
 
     /** Stores the definition of a new or extended index, and takes the first step of any build. */
@@ -65,7 +97,7 @@ public record Index(IndexDefinition definition, Schema schema) {
 
     /**
      * Deletes some of the index's keys, and returns true, unless so few are left that {@link #drop}
-     * is quick. The index remains usable. Their postings stay, because deleting each would cost far
+     * is quick. The index remains usable. Their entries stay, because deleting each would cost far
      * more than deleting the index.
      */
     public boolean dropSomeKeys(Database database) {
@@ -77,9 +109,9 @@ public record Index(IndexDefinition definition, Schema schema) {
             return false;
         }
         long number = definition.droppedThrough();
-        long writesMax = keyspace.overlay().writes() + 4L * STEP_WRITES;
+        var names = new ArrayList<byte[]>();
         try (Scan scan = store.documentsFrom(number + 1)) {
-            while (keyspace.overlay().writes() < writesMax && scan.next()) {
+            for (int bytes = 0; names.size() < STEP_KEYS && bytes < STEP_BYTES && scan.next(); ) {
                 number = IndexStore.numberIn(scan.key());
                 Document document = IndexStore.documentAt(scan);
                 List<Document.Slot> slots = document.slots();
@@ -87,12 +119,13 @@ public record Index(IndexDefinition definition, Schema schema) {
                     totals.addWords(schema.fields().get(i), -slots.get(i).words());
                 }
                 totals.removeDocument();
-                store.delete(document.name(), number);
-                KeyChanges.delete(database.header(document.name()));
+                names.add(document.name());
+                bytes += names.getLast().length;
             }
         }
         store.put(totals);
         keyspace.indexes().put(database.index(), definition.withDroppedThrough(number));
+        names.forEach(name -> KeyChanges.delete(database.header(name)));
         return true;
     }
 

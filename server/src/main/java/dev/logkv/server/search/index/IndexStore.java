@@ -30,6 +30,7 @@ public final class IndexStore {
     private static final String DOCUMENT = "\2";
     private static final String TEXT_HEADS = "\3";
     private static final String CENTER = "\4";
+    private static final byte[] REVISION = {5};
     private static final byte[] NAMES = {0};
 
     private static final VarHandle LONG =
@@ -37,10 +38,12 @@ public final class IndexStore {
 
     private final Elements records;
     private final Elements lists;
+    private final long droppedThrough;
 
     public IndexStore(Keyspace keyspace, Index index) {
         records = keyspace.indexes().records(index.definition().id());
         lists = keyspace.indexes().lists(index.definition().id());
+        droppedThrough = index.definition().droppedThrough();
     }
 
     /** Returns the number of the document in its key, or in that of a posting. */
@@ -64,6 +67,16 @@ public final class IndexStore {
         return new Totals(Objects.requireNonNullElse(records.getShared(TOTALS), Bytes.EMPTY));
     }
 
+    /** Returns a number that changes when a document is removed, or gets other tags or words. */
+    public long revision() {
+        byte[] stored = records.getShared(REVISION);
+        return stored == null ? 0 : numberIn(stored);
+    }
+
+    void revise() {
+        records.put(REVISION, Bytes.ofLong(revision() + 1));
+    }
+
     public @Nullable Failure lastFailure() {
         byte[] stored = records.get(FAILURE);
         if (stored == null) {
@@ -76,11 +89,11 @@ public final class IndexStore {
     /** Returns the number of a key's document, or 0 if the key is not indexed. */
     public long numberOf(byte[] name) {
         byte[] number = lists.get(nameKey(name));
-        return number == null ? 0 : numberIn(number);
+        return number == null || numberIn(number) <= droppedThrough ? 0 : numberIn(number);
     }
 
     public boolean hasDocument(long number) {
-        return records.contains(key(DOCUMENT, number));
+        return number > droppedThrough && records.contains(key(DOCUMENT, number));
     }
 
     public Document document(long number) {

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Makes the entries of one index agree with one key. It writes only the fields that differ. */
 final class Indexer {
     /** A field's new postings. */
-    private record Change(Field field, long digest, Postings postings) {}
+    private record Change(Field field, long digest, Postings postings) {
+        boolean hasWords() {
+            return field.isText() || field.kind() instanceof Kind.Tag;
+        }
+    }
 
     /** The limit for the indexed values of one key. */
     private static final int BYTES_MAX = 4 << 20;
@@ -44,6 +48,9 @@ final class Indexer {
             slots.addAll(store.document(number).slots());
         }
         List<Change> changes = item.type() == schema.type() ? findChanges() : null;
+        if (number != 0 && (changes == null || changes.stream().anyMatch(Change::hasWords))) {
+            store.revise();
+        }
         if (changes == null && number != 0) {
             remove();
         } else if (changes != null && !changes.isEmpty()) {

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import tools.jackson.core.io.NumberInput;
 
 /**
@@ -161,23 +160,27 @@ final class Postings {
 
     private void addWords() {
         var stemmer = new Stemmer(schema.language());
-        var byStem = new HashMap<String, int[]>();
+        var byForm = new HashMap<String, int[]>();
         byWord.forEach((word, list) -> {
             int[] positions = list.toArray();
             putWord(word, new Occurrences(words, positions).encode());
-            String stem = field.has(Field.Option.NOSTEM) ? word : stemmer.stem(word);
+            String stem = Form.STEM.isIn(field) ? stemmer.stem(word) : word;
             if (!stem.equals(word)) {
-                byStem.merge(
-                        stem,
-                        positions,
-                        (first, second) ->
-                                IntStream.concat(IntStream.of(first), IntStream.of(second))
-                                        .sorted()
-                                        .toArray());
+                byForm.merge(Heads.of(Form.STEM, field, stem), positions, Postings::union);
+            }
+            String sound = Form.SOUND.isIn(field) ? Form.soundOf(word) : "";
+            if (!sound.isEmpty()) {
+                byForm.merge(Heads.of(Form.SOUND, field, sound), positions, Postings::union);
             }
         });
-        byStem.forEach((stem, positions) ->
-                put(Heads.stem(field, stem), new Occurrences(words, positions).encode()));
+        byForm.forEach((head, positions) -> put(head, new Occurrences(words, positions).encode()));
+    }
+
+    private static int[] union(int[] first, int[] second) {
+        int[] both = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, both, first.length, second.length);
+        Arrays.sort(both);
+        return both;
     }
 
     private void addVectors(VectorSpace space, List<byte[]> values) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefixes those of the covered keys; a single empty one for all keys
  * @param score the factor for every document's score
  * @param skipsScan whether the keys that existed before the index are left out until they change
+ * @param allowsExcerpts whether searches may highlight and summarize
  */
 public record Schema(
         Type type,
@@ -21,6 +22,7 @@ public record Schema(
         String language,
         Set<String> stopWords,
         boolean skipsScan,
+        boolean allowsExcerpts,
         List<Field> fields) {
     /** Returns whether the index has a prefix of a key's name. */
     public boolean covers(byte[] name) {
@@ -61,7 +63,11 @@ public record Schema(
 
     /** Returns the version of the {@link Layout} that a release must know to parse the schema. */
     int layout() {
-        return skipsScan || fields.stream().anyMatch(field -> field.kind() instanceof Kind.Geo)
+        return skipsScan
+                        || fields.stream()
+                                .anyMatch(field ->
+                                        field.kind() instanceof Kind.Geo
+                                                || field.has(Field.Option.PHONETIC))
                 ? Layout.EXTENDED_SEARCH_VERSION
                 : Layout.SEARCH_VERSION;
     }

@@ -23,8 +23,7 @@ public final class SchemaParser {
     private static final int FIELDS_MAX = 1024;
 
     /** Options that only save memory or time in Redis. */
-    private static final Set<String> INDEX_HINTS =
-            Set.of("MAXTEXTFIELDS", "NOFIELDS", "NOFREQS", "NOHL", "NOOFFSETS");
+    private static final Set<String> INDEX_HINTS = Set.of("MAXTEXTFIELDS", "NOFIELDS", "NOFREQS");
 
     private static final Set<String> VECTOR_HINTS =
             Set.of("M", "EF_CONSTRUCTION", "EF_RUNTIME", "EPSILON", "INITIAL_CAP", "BLOCK_SIZE");
@@ -53,6 +52,7 @@ public final class SchemaParser {
         String language = "english";
         Set<String> stopWords = Words.STOP_WORDS;
         boolean skipsScan = false;
+        boolean allowsExcerpts = true;
         while (!arguments.accept("SCHEMA")) {
             if (!arguments.hasNext()) {
                 throw new CommandException("ERR No schema found");
@@ -67,6 +67,7 @@ public final class SchemaParser {
                                         new Type[] {Type.HASH, Type.JSON});
                 case "PREFIX" -> prefixes = List.copyOf(arguments.list(option));
                 case "SKIPINITIALSCAN" -> skipsScan = true;
+                case "NOHL", "NOOFFSETS" -> allowsExcerpts = false;
                 case "SCORE" -> score = arguments.amount(option);
                 case "LANGUAGE" -> language = Stemmer.language(arguments.next(option));
                 case "STOPWORDS" ->
@@ -92,6 +93,7 @@ public final class SchemaParser {
                 language,
                 stopWords,
                 skipsScan,
+                allowsExcerpts,
                 fields());
     }
 
@@ -120,12 +122,14 @@ public final class SchemaParser {
             Field.Option option = option();
             if (option != null) {
                 options.add(option);
+                if (option == Field.Option.PHONETIC) {
+                    checkMatcher(kind, arguments.next("PHONETIC"));
+                }
             } else if (kind instanceof Kind.Text && arguments.accept("WEIGHT")) {
                 kind = new Kind.Text(arguments.amount("WEIGHT"));
             } else if (kind instanceof Kind.Tag && arguments.accept("SEPARATOR")) {
                 kind = new Kind.Tag(arguments.next("SEPARATOR"));
-            } else if (arguments.accept("PHONETIC")) {
-                throw Arguments.unsupported("PHONETIC");
+
             } else {
                 break;
             }
@@ -136,6 +140,14 @@ public final class SchemaParser {
         JsonPath path = type == Type.JSON ? JsonPath.parse(keyspace, Text.bytes(identifier)) : null;
         return new Field(
                 number, identifier, name, kind, Collections.unmodifiableSet(options), path);
+    }
+
+    /** As in Redis, the language of a matcher has no effect. */
+    private static void checkMatcher(Kind kind, String matcher) {
+        if (!(kind instanceof Kind.Text) || !matcher.matches("dm:(en|fr|pt|es)")) {
+            throw new CommandException(
+                    "ERR PHONETIC needs a TEXT field, and dm:en, dm:fr, dm:pt or dm:es");
+        }
     }
 
     private Kind kind(String subject) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** Splits text into words. Documents and queries use the same rules. */
 public final class Words {
     /** Redis's default stop words. Stored indexes depend on them: never change. */
-    static final Set<String> STOP_WORDS =
+    public static final Set<String> STOP_WORDS =
             Set.of(
                     "a is the an and are as at be but by for if in into it no not of on or such that their then there these they this to was will with"
                             .split(" "));
@@ -23,15 +23,26 @@ public final class Words {
 
     /** Visits the words of a text in lower case. A backslash makes the next byte a letter. */
     public static void forEach(String text, Consumer<String> visitor) {
+        locate(text, (word, _, _) -> visitor.accept(word));
+    }
+
+    /** Receives a word in lower case, and the range of the text that it comes from. */
+    public interface Visitor {
+        void visit(String word, int from, int to);
+    }
+
+    /** Like {@link #forEach}, with the place of each word. */
+    public static void locate(String text, Visitor visitor) {
         var word = new StringBuilder();
-        for (int i = 0; i <= text.length(); i++) {
+        for (int i = 0, from = 0; i <= text.length(); i++) {
             char character = i < text.length() ? text.charAt(i) : ' ';
+            from = word.isEmpty() ? i : from;
             if (character == '\\' && i + 1 < text.length()) {
                 word.append(text.charAt(++i));
             } else if (isLetter(character)) {
                 word.append(character);
             } else if (!word.isEmpty()) {
-                visitor.accept(lowerCase(word.toString()));
+                visitor.visit(lowerCase(word.toString()), from, i);
                 word.setLength(0);
             }
         }

@@ -3,6 +3,7 @@ package dev.logkv.server.search.match;
 import dev.logkv.Range;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Form;
 import dev.logkv.server.search.index.Heads;
 import dev.logkv.server.search.index.IndexStore;
 import dev.logkv.server.search.index.Occurrences;
@@ -52,7 +53,8 @@ sealed interface Condition {
             case And and -> new And(and.parts().stream().map(Condition::widened).toList());
             case Or or -> new Or(or.parts().stream().map(Condition::widened).toList());
             case Weighted weighted -> weighted.part().widened();
-            case All _, Term _, Pattern _, Phrase _, Between _, Within _ -> this;
+            case Close close -> close.all().widened();
+            case All _, Keys _, Term _, Pattern _, Phrase _, Between _, Within _ -> this;
         };
     }
 
@@ -123,8 +125,8 @@ sealed interface Condition {
         }
     }
 
-    /** The documents that have a tag, a word or a stem in any of some fields. */
-    record Term(List<Field> fields, String text, boolean isStem) implements Condition {
+    /** The documents that have a tag, or a form of a word, in any of some fields. */
+    record Term(List<Field> fields, String text, Form form) implements Condition {
         @Override
         public long cost(IndexReader index, long max) {
             return sum(heads(), max, (head, left) -> index.count(IndexReader.rangeOf(head), left));
@@ -136,7 +138,7 @@ sealed interface Condition {
         }
 
         String head(Field field) {
-            return isStem ? Heads.stem(field, text) : Heads.word(field, text);
+            return Heads.of(form, field, text);
         }
 
         List<String> heads() {
@@ -172,9 +174,7 @@ sealed interface Condition {
                     among.forEach(number -> {
                         if (index.heads(field, number).stream()
                                 .map(head -> index.word(field, head, number))
-                                .anyMatch(word ->
-                                        word != null
-                                                && pattern.mismatch(word) == WordPattern.MATCHES)) {
+                                .anyMatch(pattern::matches)) {
                             visitor.accept(number);
                         }
                     });
@@ -214,6 +214,45 @@ sealed interface Condition {
                                     }
                                 });
             }
+        }
+    }
+
+    /** Some documents, which exist. */
+    record Keys(DocumentSet documents) implements Condition {
+        @Override
+        public long cost(IndexReader index, long max) {
+            return Math.min(max, documents.size());
+        }
+
+        @Override
+        public void select(IndexReader index, @Nullable DocumentSet among, LongConsumer visitor) {
+            documents.forEach(number -> {
+                if (index.isLive(number) && (among == null || among.contains(number))) {
+                    visitor.accept(number);
+                }
+            });
+        }
+    }
+
+    /**
+     * The matches of a conjunction in which the words of its parts are {@linkplain
+     * WordPositions#areClose close}.
+     */
+    record Close(And all, int slop, boolean isOrdered) implements Condition {
+        @Override
+        public long cost(IndexReader index, long max) {
+            return all.cost(index, max);
+        }
+
+        @Override
+        public void select(IndexReader index, @Nullable DocumentSet among, LongConsumer visitor) {
+            DocumentSet candidates = all.collect(index, among);
+            candidates.forEach(number -> {
+                if (new WordPositions(index, number).areClose(all.parts(), slop, isOrdered)) {
+                    visitor.accept(number);
+                }
+            });
+            candidates.release();
         }
     }
 
@@ -288,7 +327,9 @@ sealed interface Condition {
 
         Condition wordsIn(List<Field> some) {
             return new And(
-                    words.stream().<Condition>map(word -> new Term(some, word, false)).toList());
+                    words.stream()
+                            .<Condition>map(word -> new Term(some, word, Form.WORD))
+                            .toList());
         }
 
         private boolean isIn(IndexReader index, Field field, long number) {

@@ -72,6 +72,15 @@ final class Contributions {
         return knownLengths[position];
     }
 
+    /** Returns a lower bound for the frequency of a document's most frequent term. */
+    double knownFrequency(int position) {
+        double max = 0;
+        for (int term = firstTerms[position]; term != 0; term = nextTerms[term]) {
+            max = Math.max(max, frequencies[term]);
+        }
+        return max;
+    }
+
     double sum(int position, Formula formula, double length, double meanLength) {
         double sum = 0;
         for (int term = firstTerms[position]; term != 0; term = nextTerms[term]) {

@@ -31,7 +31,7 @@ public final class Effort {
         stepsLeft = reply.isDeferred() ? 0 : STEPS_PER_CHECK;
     }
 
-    /** Returns the steps that reading so many bytes counts. */
+    /** Returns the steps that reading a number of bytes counts. */
     public static long ofBytes(long bytes) {
         return bytes / BYTES_PER_STEP;
     }
@@ -39,6 +39,14 @@ public final class Effort {
     /** Returns how long a deferred read has queued and run, or 0 for any other. */
     public long deferredMillis() {
         return reply.isDeferred() ? (System.nanoTime() - startNanos) / 1_000_000 : 0;
+    }
+
+    /**
+     * Returns whether the search has left the event loop. The writes that it sees are then
+     * committed.
+     */
+    boolean isDeferred() {
+        return reply.isDeferred();
     }
 
     /** Counts work that is done or about to be done. */

@@ -40,6 +40,11 @@ final class Expired {
         return documents;
     }
 
+    /** Returns whether no document or field is known to have expired. */
+    boolean isEmpty() {
+        return documents.size() == 0 && byField.isEmpty();
+    }
+
     /** Returns the documents in which a field has expired, or null if none is known. */
     @Nullable DocumentSet in(int field) {
         return byField.isEmpty() ? null : byField.get(field);

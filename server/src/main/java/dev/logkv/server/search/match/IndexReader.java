@@ -3,6 +3,7 @@ package dev.logkv.server.search.match;
 import dev.logkv.Range;
 import dev.logkv.server.keyspace.Database;
 import dev.logkv.server.keyspace.Item;
+import dev.logkv.server.keyspace.Layout;
 import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Document;
@@ -11,6 +12,7 @@ import dev.logkv.server.search.index.Heads;
 import dev.logkv.server.search.index.Index;
 import dev.logkv.server.search.index.IndexStore;
 import dev.logkv.server.search.index.Schema;
+import dev.logkv.server.search.index.TermCounts;
 import dev.logkv.server.search.index.Totals;
 import dev.logkv.server.storage.Budget;
 import dev.logkv.server.storage.Scan;
@@ -19,7 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -106,6 +108,12 @@ public final class IndexReader implements AutoCloseable {
                         : denseRequests < DENSE_REQUESTS_MIN ? lookUp(number) : scanTo(number);
         effort.spend(1 + document.bytes() / 64);
         return document;
+    }
+
+    /** Returns the number of a key's document, or 0 if the key is not indexed. */
+    public long numberOf(String key) {
+        effort.spend(Effort.GET);
+        return store.numberOf(Text.bytes(key));
     }
 
     /** Returns a field's slot in a document, or null if only the key knows the field's value. */
@@ -201,20 +209,44 @@ public final class IndexReader implements AutoCloseable {
 
     /** Returns the documents that have any of some terms. */
     DocumentSet documentsWith(List<String> heads) {
-        DocumentSet found = newSet();
-        for (String head : heads) {
-            var _ = scan(rangeOf(head), Long.MAX_VALUE, (_, number) -> found.add(number));
-        }
+        DocumentSet found = documentsAfter(0, heads);
         counts.put(heads, found.size());
         return found;
     }
 
-    /** Returns the size of {@link #documentsWith}, which need not read the postings again. */
-    long countDocuments(List<String> heads) {
-        if (!counts.containsKey(heads)) {
-            documentsWith(heads).release();
+    private DocumentSet documentsAfter(long last, List<String> heads) {
+        DocumentSet found = newSet();
+        for (String head : heads) {
+            Range range =
+                    Range.of(IndexStore.key(head, last + 1), IndexStore.key(head, Long.MAX_VALUE));
+            var _ = scan(range, Long.MAX_VALUE, (_, number) -> found.add(number));
         }
-        return Objects.requireNonNull(counts.get(heads));
+        return found;
+    }
+
+    /** Counts the documents with a term in all fields that can have it. */
+    long countDocuments(List<String> heads) {
+        return counts.computeIfAbsent(heads, this::countAnew);
+    }
+
+    private long countAnew(List<String> heads) {
+        // An expired document must not count, and a node of an older release records no revision.
+        boolean isShared =
+                expired.isEmpty()
+                        && database.keyspace().allowsLayout(Layout.EXTENDED_SEARCH_VERSION);
+        long revision = store.revision();
+        TermCounts.Count known =
+                index.counts().get(heads.getFirst(), revision, isShared ? totals.lastNumber() : 0);
+        DocumentSet added = documentsAfter(known.lastNumber(), heads);
+        long count = known.documents() + added.size();
+        added.release();
+        if (isShared && effort.isDeferred()) {
+            index.counts()
+                    .put(
+                            heads.getFirst(),
+                            new TermCounts.Count(revision, totals.lastNumber(), count));
+        }
+        return count;
     }
 
     byte @Nullable [] posting(String head, long number) {
@@ -240,12 +272,23 @@ public final class IndexReader implements AutoCloseable {
         if (word == null || !Names.isLong(word.length())) {
             return word;
         }
+        return fromKey(
+                number, item -> item.exists() ? index.longWords(item, field).get(head) : null);
+    }
+
+    /** See {@link Index#frequencyMax}. */
+    double frequencyMax(long number) {
+        return fromKey(number, item -> item.exists() ? index.frequencyMax(item) : 0);
+    }
+
+    /** Computes something that the index does not store from a document's key. */
+    private <T extends @Nullable Object> T fromKey(long number, Function<Item, T> function) {
         Item item = database.peek(document(number).name());
-        effort.spend(8L * Effort.SEEK);
+        effort.spend(8L * Effort.SEEK + item.size() / 8);
         long reserved = budget().reservedBytes();
-        word = item.exists() ? index.longWords(item, field).get(head) : null;
+        T result = function.apply(item);
         budget().unreserve(budget().reservedBytes() - reserved);
-        return word;
+        return result;
     }
 
     /**

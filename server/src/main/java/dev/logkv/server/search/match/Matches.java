@@ -6,6 +6,7 @@ import dev.logkv.server.search.index.IndexStore;
 import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Stemmer;
 import dev.logkv.server.search.query.Query;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -72,6 +73,16 @@ public final class Matches {
                 scan.skipWord();
             }
         }
+    }
+
+    /** Describes how a query would be evaluated. */
+    public static String explain(IndexReader reader, Query query, @Nullable Stemmer stemmer) {
+        var planner = new Planner(reader, stemmer);
+        Query.Nearest knn = query instanceof Query.Nearest whole ? whole : null;
+        if (knn != null) {
+            var _ = planner.nearness(knn.target());
+        }
+        return Explanation.of(reader, planner.plan(knn == null ? query : knn.filter()), knn);
     }
 
     public IndexReader reader() {
@@ -182,6 +193,15 @@ public final class Matches {
     /** Returns one of a document's distances, or NaN if it has no such vector. */
     public double distance(String name, long number) {
         return Objects.requireNonNull(planner.distances().get(name)).of(number);
+    }
+
+    /**
+     * Returns the positions of the query's words in a text field of a match. Stop words have none.
+     */
+    public BitSet positions(Field field, long number) {
+        return new WordPositions(reader, number)
+                .in(field, condition)
+                .collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
     private DocumentSet existing(long[] numbers) {

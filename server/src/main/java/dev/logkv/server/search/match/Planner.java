@@ -3,6 +3,7 @@ package dev.logkv.server.search.match;
 import dev.logkv.server.resp.CommandException;
 import dev.logkv.server.search.index.Arguments;
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Form;
 import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.Stemmer;
@@ -36,6 +37,8 @@ final class Planner {
     private final Schema schema;
     private final @Nullable Stemmer stemmer;
     private final Map<String, Nearness> distances = new LinkedHashMap<>();
+    private Query.Scoped scope =
+            new Query.Scoped(new Query.All(), List.of(), Query.Scoped.ANY_SLOP, false);
     private int heads;
     private boolean isNegated;
     private boolean hasWords;
@@ -68,7 +71,9 @@ final class Planner {
         return nearness;
     }
 
-    /** Returns an indexed field of a kind. */
+    /**
+     * Returns a field of a kind. With {@code NOINDEX}, it has no postings, and so matches nothing.
+     */
     Field field(String name, Class<? extends Kind> kind) {
         Field field = schema.field(name);
         if (field == null) {
@@ -83,12 +88,7 @@ final class Planner {
                             + " is "
                             + Kind.nameOf(field.kind().getClass()));
         }
-        if (field.has(Field.Option.NOINDEX)) {
-            throw new CommandException(
-                    "ERR the field "
-                            + Arguments.quote(name)
-                            + " has NOINDEX, and cannot be searched");
-        }
+
         return field;
     }
 
@@ -97,6 +97,17 @@ final class Planner {
         return switch (query) {
             case Query.All _ -> new Condition.All();
             case Query.And(List<Query> parts) -> and(resolveAll(parts));
+            case Query.Keys(List<String> names) ->
+                    new Condition.Keys(
+                            index.setOf(
+                                    names.stream()
+                                            .mapToLong(index::numberOf)
+                                            .filter(number -> number != 0)
+                                            .toArray()));
+            case Query.Scoped scoped -> {
+                scope = scoped;
+                yield resolve(scoped.part());
+            }
             case Query.Or(List<Query> parts) -> {
                 List<Condition> resolved = resolveAll(parts);
                 yield resolved.isEmpty() ? null : or(resolved);
@@ -154,20 +165,30 @@ final class Planner {
         return resolved;
     }
 
-    private static @Nullable Condition and(List<Condition> parts) {
+    private @Nullable Condition and(List<Condition> parts) {
         var flat = new ArrayList<Condition>();
         for (Condition part : parts) {
+            Condition plain = part instanceof Condition.Close close ? close.all() : part;
             flat.addAll(
-                    part instanceof Condition.And(List<Condition> inner) ? inner : List.of(part));
+                    plain instanceof Condition.And(List<Condition> inner) ? inner : List.of(part));
         }
-        return flat.isEmpty() ? null : flat.size() == 1 ? flat.getFirst() : new Condition.And(flat);
+        if (flat.size() < 2) {
+            return flat.isEmpty() ? null : flat.getFirst();
+        }
+        var all = new Condition.And(flat);
+        return scope.slop() == Query.Scoped.ANY_SLOP && !scope.isOrdered()
+                ? all
+                : new Condition.Close(all, scope.slop(), scope.isOrdered());
     }
 
     private static Condition or(List<Condition> parts) {
         return parts.size() == 1 ? parts.getFirst() : new Condition.Or(parts);
     }
 
-    /** As in Redis, a word also matches the words that have its stem, and that stem itself. */
+    /**
+     * As in Redis, a word also matches the words that have its stem, that stem itself, and in a
+     * phonetic field the words with its sound.
+     */
     private @Nullable Condition word(List<Field> fields, Query.Term term) {
         if (term.isExact() && schema.stopWords().contains(term.text())) {
             return null;
@@ -176,15 +197,18 @@ final class Planner {
         if (!term.isExact()) {
             return pattern(fields, term);
         }
-        var forms = new ArrayList<>(List.of(term(fields, term.text(), false)));
-        List<Field> stemmed =
-                fields.stream().filter(field -> !field.has(Field.Option.NOSTEM)).toList();
+        var forms = new ArrayList<>(List.of(term(fields, term.text(), Form.WORD)));
+        List<Field> stemmed = fields.stream().filter(Form.STEM::isIn).toList();
         if (stemmer != null && !stemmed.isEmpty()) {
             String stem = stemmer.stem(term.text());
-            forms.add(term(stemmed, stem, true));
+            forms.add(term(stemmed, stem, Form.STEM));
             if (!stem.equals(term.text())) {
-                forms.add(term(stemmed, stem, false));
+                forms.add(term(stemmed, stem, Form.WORD));
             }
+        }
+        List<Field> phonetic = fields.stream().filter(Form.SOUND::isIn).toList();
+        if (stemmer != null && !phonetic.isEmpty()) {
+            forms.add(term(phonetic, Form.soundOf(term.text()), Form.SOUND));
         }
         return or(forms);
     }
@@ -201,7 +225,7 @@ final class Planner {
                         : words.stream()
                                 .filter(word -> !schema.stopWords().contains(word))
                                 .toList();
-        List<Condition> each = kept.stream().map(word -> term(fields, word, false)).toList();
+        List<Condition> each = kept.stream().map(word -> term(fields, word, Form.WORD)).toList();
         return each.size() <= 1 ? or(each) : new Condition.Phrase(fields, kept);
     }
 
@@ -214,12 +238,12 @@ final class Planner {
         return term(
                 List.of(text.isEmpty() ? require(field, Field.Option.INDEXEMPTY) : field),
                 text,
-                false);
+                Form.WORD);
     }
 
-    private Condition term(List<Field> fields, String text, boolean isStem) {
+    private Condition term(List<Field> fields, String text, Form form) {
         count(fields, text);
-        return new Condition.Term(fields, text, isStem);
+        return new Condition.Term(fields, text, form);
     }
 
     private Condition pattern(List<Field> fields, Query.Term term) {
@@ -245,6 +269,14 @@ final class Planner {
     }
 
     private List<Field> textFields(List<String> names) {
+        List<Field> fields = named(names);
+        return scope.fields().isEmpty()
+                ? fields
+                : fields.stream().filter(named(scope.fields())::contains).toList();
+    }
+
+    private List<Field> named(List<String> names) {
+        index.effort().spend(names.size());
         return names.isEmpty()
                 ? schema.textFields()
                 : names.stream().distinct().map(name -> field(name, Kind.Text.class)).toList();
@@ -253,10 +285,10 @@ final class Planner {
     private static Field require(Field field, Field.Option option) {
         if (!field.has(option)) {
             throw new CommandException(
-                    "ERR this query needs the field "
-                            + Arguments.quote(field.name())
-                            + " to be defined with "
-                            + option);
+                    "ERR Use `"
+                            + option
+                            + "` in field creation for this query on "
+                            + Arguments.quote(field.name()));
         }
         return field;
     }

@@ -1,6 +1,7 @@
 package dev.logkv.server.search.match;
 
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Form;
 import dev.logkv.server.search.index.Kind;
 import dev.logkv.server.search.index.Occurrences;
 import java.util.Arrays;
@@ -59,12 +60,12 @@ public final class Scorer {
             length += factors[field.number()] * index.totals().words(field);
         }
         meanLength = length == 0 ? 0 : length / index.totals().documents();
-        needsRarities = isShown || !hasEqualTerms(condition);
+        needsRarities = formula != Formula.DISMAX && (isShown || !hasEqualTerms(condition));
     }
 
     /** Returns whether documents can have other scores than 0. */
     boolean distinguishes() {
-        return meanLength > 0 && hasTerms(condition);
+        return formula.hasTerms() && meanLength > 0 && hasTerms(condition);
     }
 
     /** Returns whether only the lengths of their texts would order the matches. */
@@ -75,6 +76,7 @@ public final class Scorer {
     /** Returns the scores of matching documents. */
     public double[] scores(long[] numbers) {
         double[] scores = new double[numbers.length];
+        Arrays.fill(scores, formula == Formula.DOCSCORE ? index.schema().score() : 0);
         for (int from = 0;
                 from < numbers.length && distinguishes();
                 from += DocumentSet.BLOCK_NUMBERS) {
@@ -98,7 +100,7 @@ public final class Scorer {
         matches.forEachBlock(block -> {
             Contributions found = find(block);
             double[] bounds = new double[block.length];
-            Arrays.setAll(bounds, position -> sum(found, position, found.knownLength(position)));
+            Arrays.setAll(bounds, position -> bound(found, position));
             // Begin with the most promising documents, which raises the bar for the others.
             double promising =
                     best.last() != null || count >= block.length
@@ -121,9 +123,22 @@ public final class Scorer {
         return best.drain();
     }
 
+    private double bound(Contributions found, int position) {
+        return sum(
+                found,
+                position,
+                formula == Formula.TFIDF
+                        ? found.knownFrequency(position)
+                        : found.knownLength(position));
+    }
+
     private double score(Contributions found, long[] block, int position) {
-        boolean isKnown =
-                found.isEmpty(position) || found.knownFields(position) == textFields.size();
+        if (found.isEmpty(position)) {
+            return 0;
+        } else if (formula == Formula.TFIDF) {
+            return sum(found, position, index.frequencyMax(block[position]));
+        }
+        boolean isKnown = found.knownFields(position) == textFields.size();
         return sum(
                 found,
                 position,
@@ -133,7 +148,8 @@ public final class Scorer {
     }
 
     private double sum(Contributions found, int position, double length) {
-        return index.schema().score() * found.sum(position, formula, length, meanLength);
+        double factor = formula == Formula.DISMAX ? 1 : index.schema().score();
+        return factor * found.sum(position, formula, length, meanLength);
     }
 
     private Contributions find(long[] block) {
@@ -161,13 +177,35 @@ public final class Scorer {
                     add(phrase.wordsIn(phrase.fields()), documents, weight, found);
             case Condition.And and ->
                     and.parts().forEach(part -> add(part, documents, weight, found));
+            case Condition.Close close -> add(close.all(), documents, weight, found);
+            case Condition.Or or when formula == Formula.DISMAX ->
+                    addBest(or, documents, weight, found);
             case Condition.Or or ->
                     or.parts().forEach(part -> addIfMatched(part, documents, weight, found));
             case Condition.Optional optional ->
                     addIfMatched(optional.part(), documents, weight, found);
             case Condition.Weighted weighted ->
                     add(weighted.part(), documents, weight * weighted.weight(), found);
-            case Condition.Not _, Condition.Missing _, Condition.Between _, Condition.Within _ -> {}
+            case Condition.Not _,
+                    Condition.Keys _,
+                    Condition.Missing _,
+                    Condition.Between _,
+                    Condition.Within _ -> {}
+        }
+    }
+
+    /** Adds the highest contribution of some alternatives. */
+    private void addBest(Condition.Or or, long[] documents, double weight, Contributions found) {
+        double[] best = new double[documents.length];
+        for (Condition part : or.parts()) {
+            var own = new Contributions(documents, index.budget());
+            addIfMatched(part, documents, 1, own);
+            Arrays.setAll(best, i -> Math.max(best[i], own.sum(i, formula, 0, 0)));
+            index.effort().spend(documents.length / 8);
+            own.release();
+        }
+        for (int i = 0; i < documents.length; i++) {
+            found.add(documents[i], weight, best[i]);
         }
     }
 
@@ -178,7 +216,9 @@ public final class Scorer {
             Condition part, long[] documents, double weight, Contributions found) {
         if (part instanceof Condition.Weighted weighted) {
             addIfMatched(weighted.part(), documents, weight * weighted.weight(), found);
-        } else if (!(part instanceof Condition.And || part instanceof Condition.Phrase)) {
+        } else if (!(part instanceof Condition.And
+                || part instanceof Condition.Close
+                || part instanceof Condition.Phrase)) {
             add(part, documents, weight, found);
         } else if (hasTerms(part)) {
             DocumentSet among = index.setOf(documents);
@@ -199,12 +239,9 @@ public final class Scorer {
                 new Condition.Term(
                         isTag
                                 ? term.fields()
-                                : textFields.stream()
-                                        .filter(field ->
-                                                !term.isStem() || !field.has(Field.Option.NOSTEM))
-                                        .toList(),
+                                : textFields.stream().filter(term.form()::isIn).toList(),
                         term.text(),
-                        term.isStem());
+                        term.form());
         double[] frequencies = new double[documents.length];
         var matched = new BitSet();
         for (Field field : everywhere.fields()) {
@@ -220,7 +257,7 @@ public final class Scorer {
                             Occurrences words = Occurrences.decode(value.get());
                             frequencies[position] +=
                                     (double) words.positions().length
-                                            * (term.isStem()
+                                            * (term.form() == Form.STEM
                                                     ? text.stemFrequency()
                                                     : text.frequency());
                             found.noteLength(
@@ -268,7 +305,7 @@ public final class Scorer {
                     }
                     return words.stream()
                             .limit(EXPANSIONS_MAX)
-                            .map(word -> new Condition.Term(pattern.fields(), word, false))
+                            .map(word -> new Condition.Term(pattern.fields(), word, Form.WORD))
                             .toList();
                 });
     }
@@ -277,10 +314,15 @@ public final class Scorer {
         return switch (condition) {
             case Condition.All _, Condition.Term _, Condition.Pattern _, Condition.Phrase _ -> true;
             case Condition.And and -> and.parts().stream().anyMatch(Scorer::hasTerms);
+            case Condition.Close close -> hasTerms(close.all());
             case Condition.Or or -> or.parts().stream().anyMatch(Scorer::hasTerms);
             case Condition.Optional optional -> hasTerms(optional.part());
             case Condition.Weighted weighted -> hasTerms(weighted.part());
-            case Condition.Not _, Condition.Missing _, Condition.Between _, Condition.Within _ ->
+            case Condition.Not _,
+                    Condition.Keys _,
+                    Condition.Missing _,
+                    Condition.Between _,
+                    Condition.Within _ ->
                     false;
         };
     }

@@ -69,6 +69,16 @@ final class WordPattern {
         return term.isOpenLeft() || fuzzy != null ? "" : term.text();
     }
 
+    boolean matches(@Nullable String word) {
+        return word != null && mismatch(word) == MATCHES;
+    }
+
+    /** Returns the pattern as a query has it. */
+    String text() {
+        String edits = "%".repeat(term.edits());
+        return (term.isOpenLeft() ? "*" : edits) + term.text() + (term.isOpenRight() ? "*" : edits);
+    }
+
     /**
      * Returns the length of a start of a word with which no match begins, or else {@link #MATCHES}
      * or {@link #WHOLE_WORD}.

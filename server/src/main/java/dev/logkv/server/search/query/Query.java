@@ -68,6 +68,21 @@ public sealed interface Query {
 
     record Missing(String field) implements Query {}
 
+    /** The documents of some keys. */
+    record Keys(List<String> names) implements Query {}
+
+    /**
+     * A part with the options that apply to all of its words.
+     *
+     * @param fields the only text fields to search, or empty for all
+     * @param slop how many other words may be among those of a conjunction; {@link #ANY_SLOP} for
+     *     any
+     * @param isOrdered whether those words must be in the order of the query
+     */
+    record Scoped(Query part, List<String> fields, int slop, boolean isOrdered) implements Query {
+        public static final int ANY_SLOP = Integer.MAX_VALUE;
+    }
+
     /**
      * The vector with which a field is compared.
      *
@@ -86,7 +101,8 @@ public sealed interface Query {
         Predicate<List<String>> hasText =
                 names -> names.isEmpty() ? wanted.isText() : names.contains(wanted.name());
         return switch (this) {
-            case All _ -> false;
+            case All _, Keys _ -> false;
+            case Scoped scoped -> scoped.part().uses(wanted);
             case And and -> and.parts().stream().anyMatch(part -> part.uses(wanted));
             case Or or -> or.parts().stream().anyMatch(part -> part.uses(wanted));
             case Not not -> not.part().uses(wanted);

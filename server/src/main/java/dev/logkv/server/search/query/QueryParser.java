@@ -38,7 +38,7 @@ public final class QueryParser {
     }
 
     /**
-     * Parses a query of dialect 1 or 2.
+     * Parses a query. The dialects from 2 on have the same syntax.
      *
      * @throws CommandException if it is not valid
      */

@@ -11,9 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key null in an aggregation
  * @param score NaN if it is not returned
+ * @param hasPayload whether a payload is returned, which is always nil
  * @param values null if only the key is returned
  */
-public record Result(@Nullable String key, double score, @Nullable Map<String, Value> values) {
+public record Result(
+        @Nullable String key,
+        double score,
+        boolean hasPayload,
+        @Nullable Map<String, Value> values) {
     /**
      * Writes a reply in the shape of its protocol.
      *
@@ -47,6 +52,7 @@ public record Result(@Nullable String key, double score, @Nullable Map<String, V
                     1L
                             + (key == null ? 0 : 1)
                             + (Double.isNaN(score) ? 0 : 1)
+                            + (hasPayload ? 1 : 0)
                             + (values == null ? 0 : 1));
         }
         if (key != null) {
@@ -56,6 +62,10 @@ public record Result(@Nullable String key, double score, @Nullable Map<String, V
         if (!Double.isNaN(score)) {
             label(reply, "score");
             reply.real(score);
+        }
+        if (hasPayload) {
+            label(reply, "payload");
+            reply.nil();
         }
         if (values != null) {
             label(reply, "extra_attributes");

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,20 @@ public final class Source {
         return value instanceof Value.Str(String text) && column.ignoresCase()
                 ? new Value.Str(Words.lowerCase(text))
                 : value;
+    }
+
+    /** Like {@link #stored}, but a path gives a JSON array of all its matches. */
+    public @Nullable Value all(long number, Column column) {
+        JsonPath path = column.path();
+        if (path == null || matches.distanceNames().contains(column.source())) {
+            return stored(number, column);
+        }
+        index.effort().spend(4 * Effort.ofBytes(item(number).size()));
+        List<byte[]> found = path.matches(item(number), Integer.MAX_VALUE, _ -> {});
+        return found.isEmpty()
+                ? null
+                : new Value.Str(
+                        found.stream().map(Text::of).collect(Collectors.joining(",", "[", "]")));
     }
 
     /**
