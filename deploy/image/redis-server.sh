@@ -32,9 +32,15 @@ if [ -n "$secret" ]; then
     export _LOGKV_SECRET_PROBLEM="$problem"
 fi
 
+# In a sticky directory, only its owner or theirs can rename Redis's files.
+is_sticky() {
+    [ -n "$(find /data -maxdepth 0 -perm -1000 ! -user "$(id -u)")" ] && [ "$(id -u)" != 0 ] &&
+        [ -n "$(find /data -maxdepth 1 \( -name '*.rdb' -o -name '*.aof' -o -name appendonlydir \) ! -user "$(id -u)")" ]
+}
+
 # A volume of Redis belongs to Redis's user, and a new bind mount to root.
 lacks_access() {
-    { [ ! -e /data/store ] && [ ! -w /data ]; } || [ -n "$(find /data -maxdepth 2 -regextype egrep \
+    { [ ! -e /data/store ] && [ ! -w /data ]; } || is_sticky || [ -n "$(find /data -maxdepth 2 -regextype egrep \
         -regex '/data/store(\.loading|\.from-redis)?' ! -writable -o \
         -regex '/data(/appendonlydir(/.*)?|/[^/]*\.(rdb|aof|acl|conf))?' ! -readable 2>/dev/null)" ]
 }

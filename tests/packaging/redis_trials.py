@@ -93,12 +93,15 @@ def way_back_in_256_mib_with_a_health_check_that_writes() -> None:
     wait_for("the copy", lambda: not (server.is_healthy() and target.is_healthy()) or copy.poll() is not None)
     assert copy.poll() == 0, log("copy")
     expect("no differences", log("copy"))
+    assert "cannot rename" not in server.log()
     assert (server.stop(), target.stop()) == (0, 0)
 
-    server = up_on_redis("redis", VOLUME="redis-new")
-    assert server.is_healthy()
-    assert run("redis-cli", stdin=questions) == answers
-    assert server.stop() == 0
+    run("chown", "-R", "999", run("podman", "volume", "inspect", "--format={{.Mountpoint}}", "test_redis"))
+    for volume in ("redis-new", "redis"):  # the copy, and the files that the stop has saved
+        server = up_on_redis("redis", VOLUME=volume)
+        assert server.is_healthy()
+        assert run("redis-cli", stdin=questions) == answers
+        assert server.stop() == 0
 
 
 STEPS = (failed_starts_leave_the_volume_to_redis, killed_load_leaves_the_volume_to_redis_even_without_acls,

@@ -573,7 +573,7 @@ public final class LogKVServer implements AutoCloseable {
                 store.sync();
             }
             if (store != null && snapshotFile != null && core.shutdown().wantsSave()) {
-                snapshotFile.saveAtStop(store);
+                snapshotFile.saveAtStop(store, core.shutdown().isSaveOrdered());
             }
         } catch (RuntimeException | Error e) {
             ended.completeExceptionally(e);

@@ -68,8 +68,9 @@ final class RedisSnapshots implements SnapshotFile {
      * before the store is written.
      */
     synchronized void withdrawLog() throws IOException {
+        Receipt known = Receipt.read(receipt);
         for (Path file : RedisFiles.appendOnly(redis)) {
-            if (Receipt.read(receipt).isOwn(file)) {
+            if (known.isOwn(file)) {
                 place(file);
             }
         }
@@ -149,10 +150,14 @@ final class RedisSnapshots implements SnapshotFile {
      * failure during the save leaves placeholders.
      */
     @Override
-    public void saveAtStop(LogKV store) {
+    public void saveAtStop(LogKV store, boolean isOrdered) {
         isStopping = true;
         synchronized (this) {
             try {
+                if (hasTakenOver && isOrdered) {
+                    retireOrFail();
+                }
+                // Files that cannot be renamed, such as read-only ones, fail no ordinary stop.
                 if (hasTakenOver && tryRetire()) {
                     saveLast(store);
                 }

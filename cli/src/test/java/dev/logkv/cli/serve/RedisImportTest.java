@@ -343,7 +343,7 @@ class RedisImportTest {
     @Test
     void stop_beforeTheStartHasSucceeded_leavesRedisItsFiles() throws IOException {
         Path snapshot = Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
-        serving = (start, db) -> snapshots(start).saveAtStop(db);
+        serving = (start, db) -> snapshots(start).saveAtStop(db, false);
 
         start();
 
@@ -361,7 +361,7 @@ class RedisImportTest {
                     snapshots.retire();
                     snapshots.accept(db);
                     assertThat(snapshots.file().toFile().delete()).isTrue();
-                    snapshots.saveAtStop(db);
+                    snapshots.saveAtStop(db, false);
                     assertThat(snapshots.file())
                             .content(StandardCharsets.ISO_8859_1)
                             .startsWith("REDIS");
@@ -389,6 +389,44 @@ class RedisImportTest {
         assertThat(start()).isTrue();
 
         assertThat(snapshot).hasSameBinaryContentAs(SNAPSHOT);
+    }
+
+    @Test
+    void orderedSave_whileRedisFilesCannotBeRenamed_fails() throws IOException {
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        Files.createDirectories(volume.resolve("dump.rdb.saving/obstacle"));
+        serving =
+                (start, db) -> {
+                    start.succeed();
+                    RedisSnapshots snapshots = snapshots(start);
+                    snapshots.retire();
+                    assertThatThrownBy(() -> snapshots.saveAtStop(db, true))
+                            .hasMessageContaining("cannot write");
+                };
+
+        assertThat(start()).isTrue();
+    }
+
+    @Test
+    void save_withoutRoomForAPlaceholder_leavesTheNameOfTheSnapshotTaken() throws IOException {
+        Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
+        serving =
+                (start, db) -> {
+                    start.succeed();
+                    RedisSnapshots snapshots = snapshots(start);
+                    snapshots.retire();
+                    snapshots.accept(db);
+                    db.put(new byte[1], new byte[1]);
+                    assertThat(volume.resolve("dump.rdb.new").toFile().mkdir()).isTrue();
+                    assertThatThrownBy(() -> snapshots.saveAtStop(db, false))
+                            .hasMessageContaining("cannot write");
+                };
+
+        assertThat(start()).isTrue();
+
+        assertThat(volume.resolve("dump.rdb"))
+                .content(StandardCharsets.ISO_8859_1)
+                .startsWith("REDIS");
     }
 
     @Test

@@ -25,6 +25,7 @@ public final class ShutdownCommand {
 
     private @Nullable Runnable stop;
     private boolean isRequested;
+    private volatile boolean isSaveOrdered;
     private volatile BooleanSupplier wantsSave = () -> false;
 
     public static void declare(CommandTable table, Receiver<ShutdownCommand> self) {
@@ -50,6 +51,11 @@ public final class ShutdownCommand {
         return wantsSave.getAsBoolean();
     }
 
+    /** Returns whether a client has asked for that save with {@code SHUTDOWN SAVE}. */
+    public boolean isSaveOrdered() {
+        return isSaveOrdered;
+    }
+
     private void run(Call call) {
         Set<String> options =
                 IntStream.range(1, call.count())
@@ -71,6 +77,7 @@ public final class ShutdownCommand {
         Execution execution = Execution.of(call);
         execution.afterCommit(stop);
         isRequested = true;
+        isSaveOrdered = options.contains("SAVE");
         if (options.contains("SAVE") || options.contains("NOSAVE")) {
             wantsSave = () -> options.contains("SAVE");
         }

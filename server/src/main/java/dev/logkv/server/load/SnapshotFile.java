@@ -15,8 +15,12 @@ public interface SnapshotFile extends Consumer<LogKV> {
         accept(store);
     }
 
-    /** Writes the file after the server's last command. */
-    default void saveAtStop(LogKV store) {
+    /**
+     * Writes the file after the server's last command.
+     *
+     * @param isOrdered whether a client has asked for it, and not just a save point
+     */
+    default void saveAtStop(LogKV store, boolean isOrdered) {
         accept(store);
     }
 

@@ -325,7 +325,7 @@ class SearchTest {
         assertThat(call("FT.SEARCH", "i", "@title:cat after", "NOCONTENT")).isEqualTo("[:1, k2]");
         server.expect("CONFIG GET search-default-dialect", "[search-default-dialect, 2]");
         server.run("HELLO 3");
-        server.expect("FT.CONFIG GET DEF*", "%[DEFAULT_DIALECT, 2]");
+        server.expect("FT.CONFIG GET DEF*CT", "%[DEFAULT_DIALECT, 2]");
     }
 
     @Test
