@@ -17,7 +17,8 @@ import java.util.zip.GZIPInputStream;
 record DebianPackage(String name, String section, long size, String description, String details) {
 
     /**
-     * Reads at most so many packages. Their details are their dependencies, tags and maintainer.
+     * Reads at most {@code count} packages. Their details are their dependencies, tags and
+     * maintainer.
      */
     static List<DebianPackage> read(int count) throws IOException {
         Path path = Path.of(System.getenv().getOrDefault("TEST_TOOLS", ""), "data", "Packages.gz");

@@ -149,33 +149,16 @@ final class Queries extends SearchPart {
     private void packages(Server server, Connection connection)
             throws IOException, InterruptedException {
         List<DebianPackage> all = DebianPackage.read(documents);
-        connection.expect(
-                "OK",
+        String[] create =
                 words(
-                        "FT.CREATE p SCHEMA name TAG section TAG SORTABLE size NUMERIC SORTABLE description TEXT WEIGHT 5 details TEXT"));
-        load(
-                server,
-                connection,
-                QueryPeers.LOADING,
-                all.size(),
-                i -> {
-                    DebianPackage each = all.get(i);
-                    return new String[] {
-                        "HSET",
-                        "p:" + i,
-                        "name",
-                        each.name(),
-                        "section",
-                        each.section(),
-                        "size",
-                        Long.toString(each.size()),
-                        "description",
-                        each.description(),
-                        "details",
-                        each.details()
-                    };
-                },
-                "5");
+                        "FT.CREATE p SCHEMA name TAG section TAG SORTABLE size NUMERIC SORTABLE description TEXT WEIGHT 5 details TEXT");
+        // Half of the first load's time is the JIT compiler's.
+        for (String name : List.of(QueryPeers.LOADING + " into a new server", QueryPeers.LOADING)) {
+            connection.expect("OK", "FLUSHALL");
+            server.settle(Duration.ofMinutes(1));
+            connection.expect("OK", create);
+            load(server, connection, name, all.size(), i -> request(i, all.get(i)), "5");
+        }
         search(
                 server,
                 connection,
@@ -208,6 +191,23 @@ final class Queries extends SearchPart {
                 "the first 10 rows of an aggregation",
                 "FT.AGGREGATE p * LOAD 1 @description LIMIT 0 10",
                 all.size() + " ");
+    }
+
+    private static String[] request(int number, DebianPackage each) {
+        return new String[] {
+            "HSET",
+            "p:" + number,
+            "name",
+            each.name(),
+            "section",
+            each.section(),
+            "size",
+            Long.toString(each.size()),
+            "description",
+            each.description(),
+            "details",
+            each.details()
+        };
     }
 
     private void vectors(Server server, Connection connection)
