@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -63,6 +66,19 @@ public final class Clients {
     private final ExecutorService replyThreads =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().name("logkv-reply-", 1).daemon().factory());
+
+    /**
+     * Starts those threads, because on busy cores each start would hold up the event loop for
+     * milliseconds.
+     */
+    private final ExecutorService replyStarter =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.MINUTES,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name("logkv-reply-starter").daemon().factory());
 
     private final WorkQueue workQueue;
 
@@ -245,6 +261,7 @@ public final class Clients {
     /** Ends the large replies and waits for their threads. The event loop must have ended. */
     public void close() {
         receiving.forEach(client -> client.output().discard());
+        replyStarter.close();
         replyThreads.close();
     }
 
@@ -410,10 +427,28 @@ public final class Clients {
         LargeReply reply = client.output().largeReplies().peek();
         if (reply != null && receiving.add(client)) {
             try {
-                replyThreads.execute(reply.start(client, this, loop, clock.source()));
+                Runnable producer = reply.start(client, this, loop, clock.source());
+                replyStarter.execute(() -> startProducer(client, reply, producer));
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 reply.closeParts();
                 refuseLargeReply(client, e);
+            }
+        }
+    }
+
+    private void startProducer(Client client, LargeReply reply, Runnable producer) {
+        try {
+            replyThreads.execute(producer);
+        } catch (OutOfMemoryError e) {
+            reply.closeParts();
+            try {
+                loop.execute(() -> {
+                    if (receiving.contains(client)) {
+                        refuseLargeReply(client, e);
+                    }
+                });
+            } catch (RejectedExecutionException _) {
+                // The server has stopped, and closes the connection.
             }
         }
     }
