@@ -9,7 +9,8 @@ find /data -xdev -regextype egrep -regex '/data/store(\.loading|\.from-redis)?(/
     -execdir chown --no-dereference logkv:logkv {} +
 
 # In a sticky directory, as Valkey's image has, the server could not rename Redis's files once they are outdated.
-[ ! -k /data ] || chmod -t /data
+# One of root's may be the host's /tmp, which must stay sticky.
+find /data -maxdepth 0 -perm -1000 ! -user root ! -user logkv -exec chmod -t {} +
 
 # Grants the permissions $0 on the file $1, or changes its group on a file system without ACLs. The file is used
 # through a descriptor, because the user could replace it with a link at any time.

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SearchMigrateTest {
     private static final String CREATE =
-            "FT.CREATE i ON JSON PREFIX 2 a b LANGUAGE german STOPWORDS 0 SCHEMA $.t AS t TAG CASESENSITIVE $.w TEXT WEIGHT 2 NOSTEM $.v VECTOR HNSW 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC IP";
+            "FT.CREATE i ON JSON PREFIX 2 a b LANGUAGE german STOPWORDS 0 SCHEMA $.t AS t TAG CASESENSITIVE $.w TEXT WEIGHT 2 NOSTEM PHONETIC dm:fr $.v VECTOR HNSW 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC IP";
 
     @RegisterExtension final Servers servers = new Servers();
     @TempDir Path temp;
@@ -32,7 +32,7 @@ class SearchMigrateTest {
         target.run("SELECT 2");
         assertThat(target.text("FT.INFO live"))
                 .isEqualTo(source.text("FT.INFO i"))
-                .contains("german");
+                .contains("german", "PHONETIC");
     }
 
     @Test
@@ -109,9 +109,23 @@ class SearchMigrateTest {
                                 "identifier v attribute v type VECTOR algorithm HNSW data_type FLOAT32 dim 2 distance_metric L2 M 16"),
                         words("identifier g attribute p type GEOSHAPE SORTABLE"));
 
-        assertThat(String.join(" ", IndexDescription.of(info).words()))
+        assertThat(String.join(" ", describe(info).words()))
                 .isEqualTo(
                         "FILTER @n>1 ON HASH SCHEMA v AS v VECTOR HNSW 8 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2 M 16 g AS p GEOSHAPE SORTABLE");
+    }
+
+    @Test
+    void scan_ofRedisWhosePlanHasASound_makesTheFieldPhonetic() throws Exception {
+        Server source =
+                servers.logkv().run("FT.CREATE i SCHEMA a TEXT b TEXT", "HSET k a Jon b Jon");
+        MockMaster master = servers.keep(new MockMaster(source));
+        master.answer("FT.EXPLAIN i @a:john", "@a:UNION {\n  @a:john\n  @a:<JN(expanded)\n}\n");
+        Server target = servers.logkv();
+
+        Servers.assertMigrates(master.address(), target);
+
+        assertThat(target.text("FT.SEARCH i @a:john NOCONTENT")).isEqualTo("[1, k]");
+        assertThat(target.text("FT.SEARCH i @b:john NOCONTENT")).isEqualTo("[0]");
     }
 
     @Test
@@ -140,8 +154,8 @@ class SearchMigrateTest {
                         words(
                                 "identifier v attribute v type VECTOR algorithm HNSW data_type FLOAT32 dim 2 distance_metric L2 M 4"));
 
-        assertThat(Stream.of(redis, info("key_type HASH", vector)).map(IndexDescription::of))
-                .map(IndexDescription.of(valkey)::matches)
+        assertThat(Stream.of(redis, info("key_type HASH", vector)).map(SearchMigrateTest::describe))
+                .map(describe(valkey)::matches)
                 .containsExactly(true, false);
     }
 
@@ -152,6 +166,10 @@ class SearchMigrateTest {
                         words(definition),
                         Text.bytes("attributes"),
                         List.of(fields)));
+    }
+
+    private static IndexDescription describe(Reply info) {
+        return IndexDescription.of(info, _ -> false);
     }
 
     private static List<byte[]> words(String line) {

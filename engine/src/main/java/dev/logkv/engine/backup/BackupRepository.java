@@ -357,6 +357,7 @@ public final class BackupRepository {
             Takeover takeover, List<String> warnings, ProgressListener listener)
             throws IOException {
 
+        long began = System.nanoTime();
         Source source = takeover.source().checked();
         // Lock before reading the store, so that no existing backup can be newer than this one.
         try (Repository repository = takeover.open(ignored -> {})) {
@@ -385,7 +386,7 @@ public final class BackupRepository {
             } catch (IOException e) {
                 // the backup succeeded; a store that is not writable just retains its log longer
             }
-            return written.created();
+            return written.created(Duration.ofNanos(System.nanoTime() - began));
         }
     }
 

@@ -19,6 +19,7 @@ import dev.logkv.server.type.geo.Area;
 import dev.logkv.server.type.geo.Point;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -205,10 +206,13 @@ final class SearchCommand {
         }
         if (returned == null) {
             source.addAll(number, values);
+            var done = new HashSet<String>(); // a hash's field may be indexed under several names
             for (Field field : query.index().schema().fields()) {
-                values.computeIfPresent(
-                        field.identifier(),
-                        (_, value) -> excerpts.apply(matches, number, field, value));
+                if (excerpts.changes(field) && done.add(field.identifier())) {
+                    values.computeIfPresent(
+                            field.identifier(),
+                            (_, value) -> excerpts.apply(matches, number, field, value));
+                }
             }
             if (query.returnsArrays()) {
                 values.computeIfPresent("$", (_, whole) -> new Value.Str("[" + whole.text() + "]"));

@@ -57,6 +57,7 @@ class SearchOptionsTest {
                     tea INFIELDS 1 title;                [:1, k1]
                     @body:coffee INFIELDS 1 title;       [:0]
                     tea INKEYS 3 k2 k2 absent;           [:1, k2]
+                    the INKEYS 1 k1;                     [:0]
                     tea INKEYS 0;                        [:0]
                     @name:jon;                           [:2, k2, k1]
                     @name:jon VERBATIM;                  [:1, k2]
@@ -144,6 +145,31 @@ class SearchOptionsTest {
                         .isEqualTo("[:" + expected + "]");
             }
         }
+    }
+
+    @Test
+    void slop_inDeeplyNestedAlternatives_takesNoExponentialTime() {
+        String query = "green (x|".repeat(40) + "tea" + ")".repeat(40);
+
+        assertThat(call("FT.SEARCH", "i", query, "SLOP", 5, "NOCONTENT", "DIALECT", 2))
+                .isEqualTo("[:1, k1]");
+    }
+
+    @Test
+    void order_afterAnArray_followsItsLastElement() {
+        server.run("FT.CREATE j ON JSON PREFIX 1 j SCHEMA $.a AS a TEXT $.b AS b TEXT");
+        call("JSON.SET", "j1", "$", "{\"a\":[\"x\",\"y\",\"z\"],\"b\":\"w\"}");
+
+        assertThat(call("FT.SEARCH", "j", "z w", "INORDER", "NOCONTENT")).isEqualTo("[:1, j1]");
+        assertThat(call("FT.SEARCH", "j", "w z", "INORDER", "NOCONTENT")).isEqualTo("[:0]");
+    }
+
+    @Test
+    void highlight_ofAFieldWithTwoNames_marksItOnce() {
+        server.run("FT.CREATE j PREFIX 1 j SCHEMA t AS a TEXT t AS b TEXT");
+        call("HSET", "j1", "t", "Green tea");
+
+        server.expect("FT.SEARCH j tea HIGHLIGHT", "[:1, j1, [t, Green <b>tea</b>]]");
     }
 
     @Test

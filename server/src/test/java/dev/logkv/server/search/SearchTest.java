@@ -128,7 +128,7 @@ class SearchTest {
                     FT.ALIASADD i i;                              existing index name
                     FT.ALIASADD a x;                              Unknown index name
                     FT.ALIASDEL i;                                Alias does not exist
-                    FT.CONFIG SET DEFAULT_DIALECT 3;              between 1 and 2
+                    FT.CONFIG SET DEFAULT_DIALECT 5;              between 1 and 4
                     FT.SEARCH i @nope:{a};                        Unknown field
                     FT.SEARCH i @n:{a};                           Expected a TAG field
                     FT.SEARCH i @n:[nan,1];                       is not a number

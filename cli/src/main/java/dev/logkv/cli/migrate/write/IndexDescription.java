@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -68,7 +69,13 @@ public record IndexDescription(
     private static final Pattern WITHOUT_EFFECT =
             Pattern.compile("(?i)rerank|size|capacity|block_size|user_indexed_memory");
 
-    public static IndexDescription of(Reply info) {
+    /**
+     * Parses a reply.
+     *
+     * @param isPhonetic tells by its name whether a text field is phonetic, which Redis does not
+     *     report
+     */
+    public static IndexDescription of(Reply info, Predicate<String> isPhonetic) {
         Map<String, Reply> all = new HashMap<>(info.fields());
         all.putAll(info.field("index_definition").fields());
         var options = new TreeMap<String, List<String>>();
@@ -90,10 +97,15 @@ public record IndexDescription(
         }
         boolean isJson = List.of("JSON").equals(options.get("ON"));
         var fields = new LinkedHashMap<List<String>, List<String>>();
-        info.field("attributes")
-                .list()
-                .forEach(field ->
-                        fields.put(field(field, isJson, false), field(field, isJson, true)));
+        for (Reply field : info.field("attributes").list()) {
+            List<String> words = field(field, isJson, false);
+            if (words.get(3).equals("TEXT")
+                    && (words.subList(4, words.size()).remove("PHONETIC")
+                            || isPhonetic.test(words.get(2)))) {
+                words.addAll(4, List.of("PHONETIC", "dm:en"));
+            }
+            fields.put(words, words.get(3).equals("VECTOR") ? field(field, isJson, true) : words);
+        }
         return new IndexDescription(options, fields);
     }
 
@@ -182,9 +194,7 @@ public record IndexDescription(
                         && !flags.contains("CASESENSITIVE");
         boolean isSortable = flags.remove("SORTABLE");
         boolean isUnindexed = flags.remove("NOINDEX");
-        // Every matcher has the same effect, so none is reported.
-        flags.forEach(flag ->
-                words.addAll(flag.equals("PHONETIC") ? List.of(flag, "dm:en") : List.of(flag)));
+        words.addAll(flags);
         words.addAll(
                 !isSortable
                         ? List.of()

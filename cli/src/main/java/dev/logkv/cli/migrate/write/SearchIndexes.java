@@ -135,9 +135,10 @@ public final class SearchIndexes {
         if (info.refusal() != null && !sourceNames().contains(name)) {
             return; // it was dropped since it was listed
         }
-        var description = IndexDescription.of(info);
+        var description = describe(source, name, info);
         Reply existing = IndexWriter.call(target.deployment, "FT.INFO", name);
-        if (existing.refusal() != null || !IndexDescription.of(existing).matches(description)) {
+        if (existing.refusal() != null
+                || !describe(target.deployment, name, existing).matches(description)) {
             writer.create(name, description.words(), copied.containsKey(index));
         }
         // LogKV has no synonyms, and would log the unknown command.
@@ -165,6 +166,27 @@ public final class SearchIndexes {
                     "the search index %s has synonyms, which are not copied; to do without, repeat with --accept-refused FT.SYNUPDATE"
                             .formatted(Subject.quote(Text.bytes(name))));
         }
+    }
+
+    /**
+     * Only the plan of a query shows that a field of Redis is phonetic. It then has the sound of a
+     * word.
+     */
+    private static IndexDescription describe(Deployment side, String name, Reply info) {
+        return IndexDescription.of(
+                info,
+                field -> {
+                    if (new Inventory(side).isLogKV()) {
+                        return false;
+                    }
+                    Reply plan =
+                            IndexWriter.call(
+                                    side,
+                                    "FT.EXPLAIN",
+                                    name,
+                                    "@" + field.replaceAll("[\\p{Punct} ]", "\\\\$0") + ":john");
+                    return plan.refusal() == null && IndexDescription.word(plan).contains("<JN");
+                });
     }
 
     /** Returns an index's aliases, as far as they can be known. */

@@ -599,7 +599,7 @@ public final class BackupFollower implements AutoCloseable {
 
     /** Describes the latest backup, which must exist. */
     public Backup.Created created() {
-        return latest().created();
+        return latest().created(latest().took());
     }
 
     private Written latest() {

@@ -116,8 +116,7 @@ public final class FullRepository {
                         .filter(part -> part.header().number() >= newest.end().segment())
                         .mapToLong(StoredState.LogPart::usedBytes)
                         .sum();
-        return newest.isOf(state)
-                && lacking.values().stream().mapToLong(Long::longValue).sum()
-                        < logBytes - newest.end().offset();
+        long baseBytes = lacking.values().stream().mapToLong(Long::longValue).sum();
+        return newest.isOf(state) && baseBytes < logBytes - newest.end().offset();
     }
 }

@@ -255,7 +255,7 @@ public final class BackupFormat {
         in.get(bytes);
         String name = new String(bytes, StandardCharsets.US_ASCII);
         long length = in.getLong();
-        StoredFile file =
+        var file =
                 new StoredFile(
                         name, length, in.getInt(), hasChunks ? chunks(in, length) : List.of());
         if (!RepositoryFiles.isStored(name) || file.bytes() < SegmentHeader.BYTES) {

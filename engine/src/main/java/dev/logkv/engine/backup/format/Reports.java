@@ -19,13 +19,10 @@ public final class Reports {
 
     public static Backup.Listing listing(RepositoryListing contents) {
         Map<Long, Integer> stores = new HashMap<>();
-        List<Long> diverged =
-                contents.roster().in(Standing.DIVERGED).stream()
-                        .map(Member::series)
-                        .sorted()
-                        .toList();
+        List<Member> diverged = new ArrayList<>(contents.roster().in(Standing.DIVERGED));
+        diverged.sort(Comparator.comparingLong(Member::series));
         for (int i = 0; i < diverged.size(); i++) {
-            for (StoredBackup backup : contents.of(diverged.get(i))) {
+            for (StoredBackup backup : contents.of(diverged.get(i).series())) {
                 stores.put(backup.number(), i + 1);
             }
         }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * A point-in-time listing of a backup repository: its backups, timelines and members.
@@ -158,19 +157,14 @@ public record RepositoryListing(
 
     /** Returns the id of the next series. */
     public long nextSeries() {
-        return 1
-                + Stream.concat(
-                                series.stream().map(Series::first),
-                                roster.members().stream().map(Member::series))
-                        .reduce(nextNumber() - 1, Math::max);
+        long last = Math.max(nextNumber() - 1, series.isEmpty() ? 0 : series.getLast().first());
+        return 1 + roster.members().stream().mapToLong(Member::series).reduce(last, Math::max);
     }
 
     /** Returns the number of the next backup. */
     public long nextNumber() {
-        return 1
-                + Math.max(
-                        backups.isEmpty() ? 0 : backups.getLast().number(),
-                        damaged.isEmpty() ? 0 : damaged.lastKey());
+        long last = backups.isEmpty() ? 0 : backups.getLast().number();
+        return 1 + Math.max(last, damaged.isEmpty() ? 0 : damaged.lastKey());
     }
 
     /** Returns the timeline that contains a backup. */

@@ -39,10 +39,8 @@ public record DirectoryStorage(Directory directory) implements BackupStorage {
     @Override
     public byte @Nullable [] get(String name, long offset, int bytesMax) throws IOException {
         try (StoreFile file = directory.openIfPresent(name)) {
-            return file == null
-                    ? null
-                    : ByteSource.of(file)
-                            .read(offset, Math.clamp(file.size() - offset, 0, bytesMax));
+            int bytes = file == null ? 0 : Math.clamp(file.size() - offset, 0, bytesMax);
+            return file == null ? null : ByteSource.of(file).read(offset, bytes);
         }
     }
 

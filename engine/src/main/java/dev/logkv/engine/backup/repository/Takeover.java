@@ -10,6 +10,7 @@ import dev.logkv.engine.backup.format.RepositoryListing;
 import dev.logkv.engine.backup.format.Roster;
 import dev.logkv.engine.backup.format.Roster.Member;
 import dev.logkv.engine.backup.format.Roster.Standing;
+import dev.logkv.engine.backup.format.Series;
 import dev.logkv.engine.backup.format.StoredBackup;
 import dev.logkv.engine.base.fs.Directory;
 import dev.logkv.engine.serving.Upkeep;
@@ -377,10 +378,9 @@ public final class Takeover {
 
     private Ownership facts(StoredState state, RepositoryListing contents) throws IOException {
         Map<Long, Continuity> continuity = new HashMap<>();
-        for (Member member : contents.roster().members()) {
-            StoredBackup tip = contents.tip(member).orElse(null);
-            if (tip != null) {
-                continuity.put(member.series(), Continuity.of(tip, state));
+        for (Series series : contents.series()) {
+            if (contents.roster().member(series.first()).isPresent()) {
+                continuity.put(series.first(), Continuity.of(series.newest(), state));
             }
         }
         ShardRole shard = places.role();

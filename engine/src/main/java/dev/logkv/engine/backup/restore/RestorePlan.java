@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -109,14 +110,13 @@ record RestorePlan(StoredBackup backup, StoredBackup base, List<StoredPart> log,
 
     /** Looks up a sequence number in the newest history that starts at or before it. */
     private static List<RestorePlan> upTo(long sequence, RepositoryListing contents, int line) {
-        boolean isAnyLine = line == RestorePoint.ANY_LINE;
+
         newest(contents, line);
         String earlier = null;
         String later = null;
-        for (History history :
-                History.all(
-                        contents.backups(),
-                        isAnyLine ? ignored -> true : contents.timeline(line)::has)) {
+        Predicate<StoredBackup> isOfLine =
+                line == RestorePoint.ANY_LINE ? _ -> true : contents.timeline(line)::has;
+        for (History history : History.all(contents.backups(), isOfLine)) {
             if (history.firstSequence() > sequence) {
                 later = words(history.firstMillis(), history.firstSequence());
             } else if (history.head().sequence() < sequence) {

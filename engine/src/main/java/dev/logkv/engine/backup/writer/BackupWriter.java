@@ -17,12 +17,12 @@ import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.base.fs.Cleanup;
-import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.store.checkpoint.StoredState.LogPart;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,10 +90,10 @@ public final class BackupWriter implements AutoCloseable {
             return new Written(longer, newBytes + bytes, sharedBytes, took);
         }
 
-        public Backup.Created created() {
+        public Backup.Created created(Duration duration) {
             Instant last = Instant.ofEpochMilli(backup.lastMillis());
             return new Backup.Created(
-                    backup.number(), backup.sequence(), last, newBytes, sharedBytes, took);
+                    backup.number(), backup.sequence(), last, newBytes, sharedBytes, duration);
         }
     }
 
@@ -128,10 +128,11 @@ public final class BackupWriter implements AutoCloseable {
     public static Written backUp(Repository repository, Head.Claim claim, ProgressListener listener)
             throws IOException {
         repository.claim(claim);
-        // Unlike in a continuous backup, no later backup would upload missing objects again.
-        boolean lists = repository.isSlowToList();
+        if (repository.isSlowToList()) {
+            repository.objects().refresh(); // no later backup would upload missing objects again
+        }
         var request =
-                new Request(repository.source().millis(), false, OptionalLong.empty(), lists, true);
+                new Request(repository.source().millis(), false, OptionalLong.empty(), false, true);
         try (BackupWriter writer = begin(repository, request, listener)) {
             while (!writer.job.isDone()) {
                 writer.job.advance();
@@ -277,11 +278,10 @@ public final class BackupWriter implements AutoCloseable {
             }
         } catch (LogKVException.Corruption cause) {
             warnOfGap(cause);
-        } catch (IOException e) {
+        } catch (LogGap missed) {
             // The backup of the current state is complete without a log that the store has deleted.
-            if (!(e instanceof LogGap) && !FileFailure.isMissing(e)) {
-                throw e;
-            }
+        } catch (NoSuchFileException gone) {
+            warnings.add(GAP + gone.getMessage());
         }
     }
 

@@ -23,17 +23,8 @@ import java.util.TreeSet;
  * garbage that the next sweep deletes. Engine threads only, with the repository locked.
  */
 public final class Sweep {
-    private final Repository repository;
-    private final Deletion deletion;
-    private final Job job;
-    private int removedCount;
-    private boolean isDeferred;
 
-    private Sweep(Repository repository, Deletion deletion, ProgressCounter progress) {
-        this.repository = repository;
-        this.deletion = deletion;
-        this.job = new Job(repository.objects(), progress);
-    }
+    private Sweep() {}
 
     /**
      * Deletes the files that no backup needs, unless a restore is running. A restore that starts
@@ -58,11 +49,15 @@ public final class Sweep {
             Repository repository, RetentionRule rule, Set<String> storeFiles) throws IOException {
         repository.intactHead();
         var deletion = new Deletion(repository, storeFiles, true);
-        var sweep = new Sweep(repository, deletion, ProgressCounter.none());
-        try (Job job = sweep.begin(rule)) {
+        List<Long> expired = expired(repository, rule);
+        if (!repository.remove(expired)) {
+            return new Backup.Pruned(0, 0, !expired.isEmpty());
+        }
+        try (var job = new Job(repository.objects(), ProgressCounter.none())) {
+            plan(job, repository, deletion);
             job.finish();
         }
-        return new Backup.Pruned(sweep.removedCount, deletion.bytes(), sweep.isDeferred);
+        return new Backup.Pruned(expired.size(), deletion.bytes(), false);
     }
 
     /**
@@ -99,21 +94,18 @@ public final class Sweep {
             Set<String> storeFiles,
             ProgressCounter progress)
             throws IOException {
-        return new Sweep(repository, new Deletion(repository, storeFiles, false), progress)
-                .begin(rule);
+        var job = new Job(repository.objects(), progress);
+        if (repository.remove(expired(repository, rule))) {
+            plan(job, repository, new Deletion(repository, storeFiles, false));
+        }
+        return job;
     }
 
-    private Job begin(RetentionRule rule) throws IOException {
-        List<Long> expired = expired(repository, rule);
-        if (!repository.remove(expired)) {
-            isDeferred = !expired.isEmpty();
-            return job;
-        }
-        removedCount = expired.size();
+    private static void plan(Job job, Repository repository, Deletion deletion) throws IOException {
         if (!repository.contents().damaged().isEmpty()) {
             // Delete no objects, because a corrupt backup may need any of them.
             job.add(repository.objects().listing());
-            return job;
+            return;
         }
         if (repository.objects().isLocal()) {
             // Delete first, because a full disk has no room to rewrite the backups.
@@ -127,7 +119,6 @@ public final class Sweep {
             var _ = repository.tryCommit(repository::seal);
             return null;
         });
-        return job;
     }
 
     /**

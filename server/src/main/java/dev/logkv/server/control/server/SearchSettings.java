@@ -44,7 +44,7 @@ public final class SearchSettings {
                         Setting.integer(
                                 "search-default-dialect",
                                 1,
-                                2,
+                                4,
                                 searches::defaultDialect,
                                 dialect -> searches.setDefaultDialect((int) dialect)),
                         "MAXSEARCHRESULTS",

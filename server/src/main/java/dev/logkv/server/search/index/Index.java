@@ -9,7 +9,6 @@ import dev.logkv.server.storage.Budget;
 import dev.logkv.server.storage.Overlay;
 import dev.logkv.server.storage.Scan;
 import dev.logkv.server.type.KeyChanges;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,9 +108,9 @@ public record Index(IndexDefinition definition, Schema schema, TermCounts counts
             return false;
         }
         long number = definition.droppedThrough();
-        var names = new ArrayList<byte[]>();
+        long writesMax = keyspace.overlay().writes() + 4L * STEP_WRITES;
         try (Scan scan = store.documentsFrom(number + 1)) {
-            for (int bytes = 0; names.size() < STEP_KEYS && bytes < STEP_BYTES && scan.next(); ) {
+            while (keyspace.overlay().writes() < writesMax && scan.next()) {
                 number = IndexStore.numberIn(scan.key());
                 Document document = IndexStore.documentAt(scan);
                 List<Document.Slot> slots = document.slots();
@@ -119,13 +118,13 @@ public record Index(IndexDefinition definition, Schema schema, TermCounts counts
                     totals.addWords(schema.fields().get(i), -slots.get(i).words());
                 }
                 totals.removeDocument();
-                names.add(document.name());
-                bytes += names.getLast().length;
+                store.deleteNumber(document.name());
+                KeyChanges.delete(database.header(document.name()));
             }
         }
         store.put(totals);
         keyspace.indexes().put(database.index(), definition.withDroppedThrough(number));
-        names.forEach(name -> KeyChanges.delete(database.header(name)));
+
         return true;
     }
 

@@ -89,7 +89,7 @@ public final class IndexStore {
     /** Returns the number of a key's document, or 0 if the key is not indexed. */
     public long numberOf(byte[] name) {
         byte[] number = lists.get(nameKey(name));
-        return number == null || numberIn(number) <= droppedThrough ? 0 : numberIn(number);
+        return number == null ? 0 : numberIn(number);
     }
 
     public boolean hasDocument(long number) {
@@ -153,8 +153,12 @@ public final class IndexStore {
         records.put(key(CENTER, field.number()), value);
     }
 
-    void delete(byte[] name, long number) {
+    void deleteNumber(byte[] name) {
         lists.delete(nameKey(name));
+    }
+
+    void delete(byte[] name, long number) {
+        deleteNumber(name);
         records.delete(key(DOCUMENT, number));
     }
 

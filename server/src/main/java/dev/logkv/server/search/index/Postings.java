@@ -160,27 +160,23 @@ final class Postings {
 
     private void addWords() {
         var stemmer = new Stemmer(schema.language());
-        var byForm = new HashMap<String, int[]>();
+        var byForm = new HashMap<String, Positions>();
         byWord.forEach((word, list) -> {
             int[] positions = list.toArray();
             putWord(word, new Occurrences(words, positions).encode());
             String stem = Form.STEM.isIn(field) ? stemmer.stem(word) : word;
             if (!stem.equals(word)) {
-                byForm.merge(Heads.of(Form.STEM, field, stem), positions, Postings::union);
+                byForm.computeIfAbsent(Heads.of(Form.STEM, field, stem), _ -> new Positions())
+                        .addAll(positions);
             }
             String sound = Form.SOUND.isIn(field) ? Form.soundOf(word) : "";
             if (!sound.isEmpty()) {
-                byForm.merge(Heads.of(Form.SOUND, field, sound), positions, Postings::union);
+                byForm.computeIfAbsent(Heads.of(Form.SOUND, field, sound), _ -> new Positions())
+                        .addAll(positions);
             }
         });
-        byForm.forEach((head, positions) -> put(head, new Occurrences(words, positions).encode()));
-    }
-
-    private static int[] union(int[] first, int[] second) {
-        int[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        Arrays.sort(both);
-        return both;
+        byForm.forEach((head, positions) ->
+                put(head, new Occurrences(words, positions.toArray()).encode()));
     }
 
     private void addVectors(VectorSpace space, List<byte[]> values) {
@@ -236,7 +232,7 @@ final class Postings {
             throw new CommandException(
                     "ERR the key has more than "
                             + COUNT_MAX
-                            + " different tags, numbers, words and stems");
+                            + " different tags, numbers, words, stems and sounds");
         }
     }
 
@@ -252,7 +248,14 @@ final class Postings {
             all[count++] = position;
         }
 
+        void addAll(int[] positions) {
+            for (int position : positions) {
+                add(position);
+            }
+        }
+
         int[] toArray() {
+            Arrays.sort(all, 0, count);
             return Arrays.copyOf(all, count);
         }
     }

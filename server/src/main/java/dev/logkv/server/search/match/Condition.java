@@ -248,7 +248,7 @@ sealed interface Condition {
         public void select(IndexReader index, @Nullable DocumentSet among, LongConsumer visitor) {
             DocumentSet candidates = all.collect(index, among);
             candidates.forEach(number -> {
-                if (new WordPositions(index, number).areClose(all.parts(), slop, isOrdered)) {
+                if (index.positionsIn(number).areClose(all.parts(), slop, isOrdered)) {
                     visitor.accept(number);
                 }
             });

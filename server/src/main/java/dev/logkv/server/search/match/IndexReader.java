@@ -57,6 +57,7 @@ public final class IndexReader implements AutoCloseable {
     /** How many documents have any of some terms, for the lists that were read completely. */
     private final Map<List<String>, Long> counts = new HashMap<>();
 
+    private @Nullable WordPositions positions;
     private long lastNumber;
     private int denseRequests;
     private @Nullable Scan documents;
@@ -141,6 +142,14 @@ public final class IndexReader implements AutoCloseable {
 
     Expired expired() {
         return expired;
+    }
+
+    /** Returns the positions in a document. Consecutive calls for one document share their work. */
+    WordPositions positionsIn(long number) {
+        if (positions == null || positions.number != number) {
+            positions = new WordPositions(this, number);
+        }
+        return positions;
     }
 
     boolean isBuilt(Field field) {

@@ -199,7 +199,7 @@ public final class Matches {
      * Returns the positions of the query's words in a text field of a match. Stop words have none.
      */
     public BitSet positions(Field field, long number) {
-        return new WordPositions(reader, number)
+        return reader.positionsIn(number)
                 .in(field, condition)
                 .collect(BitSet::new, BitSet::set, BitSet::or);
     }

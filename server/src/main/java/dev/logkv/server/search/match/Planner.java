@@ -106,7 +106,7 @@ final class Planner {
                                             .toArray()));
             case Query.Scoped scoped -> {
                 scope = scoped;
-                yield resolve(scoped.part());
+                yield plan(scoped.part());
             }
             case Query.Or(List<Query> parts) -> {
                 List<Condition> resolved = resolveAll(parts);

@@ -4,6 +4,7 @@ import dev.logkv.server.search.index.Document;
 import dev.logkv.server.search.index.Field;
 import dev.logkv.server.search.index.Occurrences;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -11,7 +12,21 @@ import java.util.stream.IntStream;
  * Finds where one matching document has the words of a query. As in Redis, a word counts in every
  * text field, and the positions continue from one field to the next.
  */
-record WordPositions(IndexReader index, long number) {
+final class WordPositions {
+    private final IndexReader index;
+    final long number;
+
+    /**
+     * Whether the document matches each part. Without this, nested parts would take exponential
+     * time.
+     */
+    private final IdentityHashMap<Condition, Boolean> matches = new IdentityHashMap<>();
+
+    WordPositions(IndexReader index, long number) {
+        this.index = index;
+        this.number = number;
+    }
+
     /** Returns the positions in one field of the words in those parts of a condition that match. */
     IntStream in(Field field, Condition matched) {
         return switch (matched) {
@@ -41,8 +56,7 @@ record WordPositions(IndexReader index, long number) {
      * among them.
      */
     boolean areClose(List<Condition> parts, int slop, boolean isOrdered) {
-        List<int[]> lists =
-                parts.stream().map(this::inAllFields).filter(list -> list.length > 0).toList();
+        List<int[]> lists = inAllFields(parts);
         if (lists.size() < 2) {
             return true;
         }
@@ -69,26 +83,38 @@ record WordPositions(IndexReader index, long number) {
         return last;
     }
 
-    private int[] inAllFields(Condition part) {
-        IntStream.Builder all = IntStream.builder();
+    /** Returns the sorted positions of each part that has any. */
+    private List<int[]> inAllFields(List<Condition> parts) {
+        List<IntStream.Builder> all = parts.stream().map(_ -> IntStream.builder()).toList();
         Document document = index.document(number);
         int start = 0;
         for (Field field : index.schema().textFields()) {
-            int offset = start;
-            in(field, part).forEach(position -> all.add(offset + position));
             Document.Slot slot = index.slot(document, number, field);
-            start += slot == null ? 0 : slot.words();
+            int end = start + (slot == null ? 0 : slot.words());
+            for (int i = 0; i < parts.size(); i++) {
+                for (int position : in(field, parts.get(i)).toArray()) {
+                    all.get(i).add(start + position);
+                    end = Math.max(end, start + position + 1); // the elements of an array have gaps
+                }
+            }
+            start = end;
         }
-        return all.build().sorted().toArray();
+        return all.stream()
+                .map(list -> list.build().sorted().toArray())
+                .filter(list -> list.length > 0)
+                .toList();
     }
 
     private IntStream ifMatched(Field field, Condition part) {
-        DocumentSet only = index.setOf(new long[] {number});
-        DocumentSet found = part.collect(index, only);
-        boolean matches = found.size() > 0;
-        only.release();
-        found.release();
-        return matches ? in(field, part) : IntStream.empty();
+        index.effort().spend(1);
+        if (!matches.containsKey(part)) {
+            DocumentSet only = index.setOf(new long[] {number});
+            DocumentSet found = part.collect(index, only);
+            matches.put(part, found.size() > 0);
+            only.release();
+            found.release();
+        }
+        return matches.getOrDefault(part, false) ? in(field, part) : IntStream.empty();
     }
 
     private IntStream of(Field field, WordPattern pattern) {

@@ -84,11 +84,16 @@ public final class Excerpts {
         }
     }
 
+    /** Returns whether an option applies to a field. */
+    public boolean changes(Field field) {
+        return field.isText() && (applies(highlighted, field) || applies(summarized, field));
+    }
+
     /** Returns a match's value of a field, as the options change it. */
     public Value apply(Matches matches, long number, Field field, Value value) {
         boolean marks = applies(highlighted, field);
         boolean cuts = applies(summarized, field);
-        if (!field.isText() || !(marks || cuts)) {
+        if (!changes(field)) {
             return value;
         }
         String text = value.text();
@@ -96,8 +101,7 @@ public final class Excerpts {
         if (hits.isEmpty()) {
             return marks ? value : new Value.Str(beginning(text));
         }
-        long perHit =
-                Value.OVERHEAD_BYTES + openTag.length() + closeTag.length() + separator.length();
+        long perHit = (long) openTag.length() + closeTag.length() + separator.length();
         long context =
                 cuts
                         ? Math.min(text.length(), (long) contextWords * WORD_BYTES)
@@ -126,6 +130,9 @@ public final class Excerpts {
                 text,
                 (word, from, to) -> {
                     if (!stopWords.contains(word) && positions.get(++position[0])) {
+                        matches.reader()
+                                .budget()
+                                .reserve((long) Value.OVERHEAD_BYTES + word.length());
                         hits.add(new Hit(word, position[0], from, to));
                     }
                 });
