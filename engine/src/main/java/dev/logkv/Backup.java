@@ -5,7 +5,6 @@ import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.ObjectStore;
 import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
-import dev.logkv.engine.serving.Upkeep;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -277,7 +276,7 @@ public final class Backup {
      * @throws IllegalArgumentException if there is no store
      */
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
-        return repository.start(store, policy, new Upkeep());
+        return repository.start(store, policy);
     }
 
     /**

@@ -210,6 +210,10 @@ public final class BackupRepository {
     }
 
     /** See {@link Backup#start}. */
+    public ContinuousBackup start(Path store, ContinuousBackup.Policy policy) {
+        return start(store, policy, new Upkeep());
+    }
+
     public ContinuousBackup start(Path store, ContinuousBackup.Policy policy, Upkeep upkeep) {
         BackgroundBackup backup = unstarted(store, policy, upkeep);
         places.scheduler().detach("continuous", backup::run);

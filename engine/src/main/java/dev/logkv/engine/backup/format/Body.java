@@ -17,11 +17,13 @@ import java.util.zip.CRC32C;
 
 /** Writes the little-endian fields of a head or of a backup's metadata, and reads their lists. */
 final class Body {
+    private byte[] written;
     private ByteBuffer out;
 
     /** Starts after a header, which stays empty. */
     Body(int headerBytes) {
-        out = reader(new byte[headerBytes], headerBytes);
+        written = new byte[headerBytes];
+        out = reader(written, headerBytes);
     }
 
     Body putShort(int value) {
@@ -60,12 +62,13 @@ final class Body {
     }
 
     byte[] toBytes() {
-        return Arrays.copyOf(out.array(), out.position());
+        return Arrays.copyOf(written, out.position());
     }
 
     private ByteBuffer room(int bytes) {
         if (out.remaining() < bytes) {
-            out = reader(Arrays.copyOf(out.array(), 2 * out.capacity() + bytes), out.position());
+            written = Arrays.copyOf(written, 2 * written.length + bytes);
+            out = reader(written, out.position());
         }
         return out;
     }

@@ -43,7 +43,7 @@ public interface ByteSource {
             checksum.update(read(at, Chunk.bytesAt(at, recorded.bytes())));
         }
         if ((int) checksum.getValue() != recorded.checksum()) {
-            throw Reports.mismatch(recorded.name(), recorded.bytes());
+            throw Reports.wrongChecksum(recorded.name(), recorded.bytes());
         }
     }
 }

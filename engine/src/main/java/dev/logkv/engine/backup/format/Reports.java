@@ -112,7 +112,7 @@ public final class Reports {
     }
 
     /** Returns the error for a file whose first bytes do not have their checksum or digest. */
-    public static LogKVException.Corruption mismatch(String file, long bytes) {
+    public static LogKVException.Corruption wrongChecksum(String file, long bytes) {
         return new LogKVException.Corruption(
                 file, 0, "checksum mismatch in the bytes up to offset " + bytes);
     }

@@ -362,7 +362,7 @@ public final class ObjectStore {
         byte[] content = readWithoutDigest(name);
         // Decryption has authenticated the name, and with it the digest.
         if (cipher == null && !Chunk.hasDigest(name, digest(content))) {
-            throw Reports.mismatch(name, content.length);
+            throw Reports.wrongChecksum(name, content.length);
         }
         return content;
     }

@@ -70,7 +70,7 @@ record Downloads(ObjectStore objects, Job job) implements AutoCloseable {
                 // Verifies the chunk's digest, so that the exception names the corrupt chunk.
                 objects.read(chunk.name(file.name()));
             }
-            throw Reports.mismatch(file.name(), file.bytes());
+            throw Reports.wrongChecksum(file.name(), file.bytes());
         }
         target.write(offset, MemorySegment.ofArray(content).asSlice(0, bytes));
         job.progress.add(bytes);

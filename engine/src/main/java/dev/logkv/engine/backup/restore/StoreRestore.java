@@ -49,8 +49,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreRestore {
 
-    private static final String NO_ROOM = "the store needs %,d bytes, but only %,d are free in %s";
-
     private final Source store;
     private final Inventory inventory;
     private final ObjectStore objects;
@@ -205,8 +203,13 @@ final class StoreRestore {
         long needed = bytes(plan) - kept.stream().mapToLong(StoredFile::bytes).sum();
         long free = directory.freeBytes();
         if (free < needed) {
-            throw new LogKVException.OutOfSpace(
-                    String.format(Locale.ROOT, NO_ROOM, needed, free, directory.path()), null);
+            String problem =
+                    String.format(
+                            Locale.ROOT,
+                            "the store needs %,d bytes, but only %,d are free",
+                            needed,
+                            free);
+            throw new LogKVException.OutOfSpace(problem + " in " + directory.path(), null);
         }
     }
 

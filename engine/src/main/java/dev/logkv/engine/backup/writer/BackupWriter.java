@@ -17,12 +17,12 @@ import dev.logkv.engine.backup.repository.ProgressCounter;
 import dev.logkv.engine.backup.repository.Repository;
 import dev.logkv.engine.backup.repository.Source;
 import dev.logkv.engine.base.fs.Cleanup;
+import dev.logkv.engine.base.fs.FileFailure;
 import dev.logkv.engine.log.LogAnchor;
 import dev.logkv.engine.log.retention.LogGap;
 import dev.logkv.engine.store.checkpoint.StoredState;
 import dev.logkv.engine.store.checkpoint.StoredState.LogPart;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -280,8 +280,11 @@ public final class BackupWriter implements AutoCloseable {
             warnOfGap(cause);
         } catch (LogGap missed) {
             // The backup of the current state is complete without a log that the store has deleted.
-        } catch (NoSuchFileException gone) {
-            warnings.add(GAP + gone.getMessage());
+        } catch (IOException e) {
+            if (!FileFailure.isMissing(e)) {
+                throw e;
+            }
+            warnings.add(GAP + e.getMessage());
         }
     }
 

@@ -16,7 +16,6 @@ import dev.logkv.engine.backup.BackupRepository;
 import dev.logkv.engine.backup.repository.RepositorySite;
 import dev.logkv.engine.backup.restore.RestorePoint;
 import dev.logkv.engine.base.task.Scheduler;
-import dev.logkv.engine.serving.Upkeep;
 import dev.logkv.engine.tree.compaction.TreeShape;
 import dev.logkv.testkit.SimulatedScheduler;
 import dev.logkv.testkit.SimulatedStore;
@@ -91,7 +90,7 @@ final class Application implements AutoCloseable {
         }
 
         void start() {
-            running = repository(time, own.to(bucket.client())).start(copy, POLICY, new Upkeep());
+            running = repository(time, own.to(bucket.client())).start(copy, POLICY);
             drillThreads = 1;
         }
 
@@ -168,7 +167,7 @@ final class Application implements AutoCloseable {
     /** Starts the backup, as a new process does. */
     void start() {
         link = new Link(time, bytesPerSecond, latencyMillis);
-        backup = repository(time, link.to(bucket.client())).start(path, POLICY, new Upkeep());
+        backup = repository(time, link.to(bucket.client())).start(path, POLICY);
     }
 
     /** Closes the backup and ends the process. Returns whether the backup claims all writes. */
