@@ -68,8 +68,8 @@ public final class Clients {
                     Thread.ofPlatform().name("logkv-reply-", 1).daemon().factory());
 
     /**
-     * Starts those threads, because on busy cores each start would hold up the event loop for
-     * milliseconds.
+     * Starts all but the first of those threads. They keep the cores busy, so each further start
+     * would hold up the event loop for milliseconds.
      */
     private final ExecutorService replyStarter =
             new ThreadPoolExecutor(
@@ -428,7 +428,8 @@ public final class Clients {
         if (reply != null && receiving.add(client)) {
             try {
                 Runnable producer = reply.start(client, this, loop, clock.source());
-                replyStarter.execute(() -> startProducer(client, reply, producer));
+                Executor starter = receiving.size() == 1 ? Runnable::run : replyStarter;
+                starter.execute(() -> startProducer(client, reply, producer));
             } catch (RejectedExecutionException | OutOfMemoryError e) {
                 reply.closeParts();
                 refuseLargeReply(client, e);
