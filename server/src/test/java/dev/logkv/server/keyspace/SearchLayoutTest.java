@@ -97,6 +97,7 @@ class SearchLayoutTest {
                                     "v",
                                     vector(77)))
                     .isEqualTo("[:1, k77]");
+            assertThat(client.run("FT.SEARCH w jon NOCONTENT")).isEqualTo("[:1, k1023]");
             IntStream.range(0, VECTORS).forEach(i -> client.run("DEL k" + i));
             assertThat(server.store().bucket(Layout.SCORES).first()).isNull();
         }
@@ -170,6 +171,9 @@ class SearchLayoutTest {
                     _ ->
                             server.store().bucket(Layout.SCORES).stream(Range.all()).count()
                                     == 3 * VECTORS + 33);
+            client.run("FT.CREATE w PREFIX 1 k1023 SKIPINITIALSCAN SCHEMA t TEXT PHONETIC dm:en");
+            client.run("HSET k1023 t mary");
+            client.run("HSET k1023 t john");
         }
     }
 

@@ -2,9 +2,11 @@ package dev.logkv.server.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.logkv.build.Effort;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.testkit.RespClient;
 import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,6 +79,31 @@ class BusySearchTest {
             // This search is long enough to leave the event loop, and so records its counts.
             assertThat(server.run("FT.SEARCH i" + query)).startsWith("[:");
             server.run("FT.DROPINDEX j");
+        }
+    }
+
+    @Test
+    void scoresOfCommonWords_amidRandomChangesOfTwoFields_areThoseOfANewIndex() {
+        var random = new Random(Effort.seed(1));
+        server.run("FT.ALTER i SCHEMA ADD x TEXT");
+        String query =
+                " word0|word1|word2|word3|word4|word5|word6|@t:{t1} WITHSCORES NOCONTENT LIMIT 0 40";
+        for (int round = 0; round < 8; round++) {
+            server.run("FT.CREATE j PREFIX 1 k SCHEMA t TAG w TEXT x TEXT");
+            // Equal scores are in the order of the documents, which differs between the indexes.
+            assertThat(server.run("FT.SEARCH i" + query).replaceAll("k\\d+", ""))
+                    .isEqualTo(server.run("FT.SEARCH j" + query).replaceAll("k\\d+", ""));
+            server.run("FT.DROPINDEX j");
+            for (int i = 0; i < 30; i++) {
+                String key = "k" + (KEYS - 15 + random.nextInt(20));
+                String field = random.nextBoolean() ? " w" : " x";
+                server.run(
+                        switch (random.nextInt(5)) {
+                            case 0 -> "DEL " + key;
+                            case 1 -> "HDEL " + key + field;
+                            default -> "HSET " + key + field + " word" + random.nextInt(3);
+                        });
+            }
         }
     }
 

@@ -58,6 +58,9 @@ class SearchOptionsTest {
                     @body:coffee INFIELDS 1 title;       [:0]
                     tea INKEYS 3 k2 k2 absent;           [:1, k2]
                     the INKEYS 1 k1;                     [:0]
+                    japan,green SLOP 0;                  [:1, k1]
+                    @body:(japan,teas,green) SLOP 0;     [:1, k1]
+                    @body:(teas,green) SLOP 0;           [:0]
                     tea INKEYS 0;                        [:0]
                     @name:jon;                           [:2, k2, k1]
                     @name:jon VERBATIM;                  [:1, k2]
@@ -82,7 +85,7 @@ class SearchOptionsTest {
             textBlock =
                     """
                     green;         HIGHLIGHT;                           The teas of  Japan are <b>green</b>
-                    @title:te*;    HIGHLIGHT TAGS ( );                  The (teas) of  Japan are green
+                    @body:te*;     HIGHLIGHT TAGS ( );                  The (teas) of  Japan are green
                     green|(japan x); HIGHLIGHT FIELDS 1 body;           The teas of  Japan are <b>green</b>
                     green;         HIGHLIGHT FIELDS 1 title;            The teas of  Japan are green
                     japan;         SUMMARIZE SEPARATOR |;               teas of Japan are|

@@ -30,7 +30,6 @@ public final class IndexStore {
     private static final String DOCUMENT = "\2";
     private static final String TEXT_HEADS = "\3";
     private static final String CENTER = "\4";
-    private static final byte[] REVISION = {5};
     private static final byte[] NAMES = {0};
 
     private static final VarHandle LONG =
@@ -67,14 +66,8 @@ public final class IndexStore {
         return new Totals(Objects.requireNonNullElse(records.getShared(TOTALS), Bytes.EMPTY));
     }
 
-    /** Returns a number that changes when a document is removed, or gets other tags or words. */
-    public long revision() {
-        byte[] stored = records.getShared(REVISION);
-        return stored == null ? 0 : numberIn(stored);
-    }
-
-    void revise() {
-        records.put(REVISION, Bytes.ofLong(revision() + 1));
+    public Revisions revisions() {
+        return new Revisions(records);
     }
 
     public @Nullable Failure lastFailure() {

@@ -8,16 +8,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the entries of one index agree with one key. It writes only the fields that differ. */
 final class Indexer {
     /** A field's new postings. */
-    private record Change(Field field, long digest, Postings postings) {
-        boolean hasWords() {
-            return field.isText() || field.kind() instanceof Kind.Tag;
-        }
-    }
+    private record Change(Field field, long digest, Postings postings) {}
 
     /** The limit for the indexed values of one key. */
     private static final int BYTES_MAX = 4 << 20;
@@ -34,10 +31,16 @@ final class Indexer {
     private final List<Document.Slot> slots = new ArrayList<>();
     private @Nullable Totals changedTotals;
 
+    /** The tags and words that an existing document gains or loses; null if they are not logged. */
+    private LongStream.@Nullable Builder revised;
+
+    private final boolean isBuilt;
+
     /** Creates an indexer. In a build, a key that exceeds the memory is a failure, not an error. */
     Indexer(Index index, Item item, boolean isBuild) {
         this.isBuild = isBuild;
         schema = index.schema();
+        isBuilt = index.definition().isBuilt();
         this.item = item;
         store = new IndexStore(item.keyspace(), index);
     }
@@ -46,15 +49,18 @@ final class Indexer {
         number = store.numberOf(item.name());
         if (number != 0) {
             slots.addAll(store.document(number).slots());
+            revised = isBuilt ? LongStream.builder() : null;
         }
         List<Change> changes = item.type() == schema.type() ? findChanges() : null;
-        if (number != 0 && (changes == null || changes.stream().anyMatch(Change::hasWords))) {
-            store.revise();
-        }
+
         if (changes == null && number != 0) {
             remove();
         } else if (changes != null && !changes.isEmpty()) {
             apply(changes);
+        }
+        long[] terms = revised == null ? new long[0] : revised.build().toArray();
+        if (terms.length > 0) {
+            store.revisions().add(number, terms);
         }
         if (changedTotals != null) {
             store.put(changedTotals);
@@ -143,11 +149,15 @@ final class Indexer {
                 kept.add(head);
             } else {
                 store.deletePosting(head, number);
+                revise(field, head, false);
             }
         }
         postings.forEach((head, value) -> {
             if (value.length > 0 || !kept.contains(head)) {
                 store.putPosting(head, number, value);
+            }
+            if (revised != null && !kept.contains(head)) {
+                revise(field, head, true);
             }
         });
         if (isText && (kept.size() != oldHeads.size() || kept.size() != postings.size())) {
@@ -160,6 +170,12 @@ final class Indexer {
         int moreWords = words - (old == null ? 0 : old.words());
         if (moreWords != 0) {
             totals().addWords(field, moreWords);
+        }
+    }
+
+    private void revise(Field field, String head, boolean isGained) {
+        if (revised != null && (field.isText() || field.kind() instanceof Kind.Tag)) {
+            revised.add(Revisions.encode(head, isGained));
         }
     }
 

@@ -2,17 +2,17 @@ package dev.logkv.server.search.index;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers how many documents of an index have some common terms, so that ranking need not count
- * them for each search. A count stays valid while documents are only added; see {@link
- * IndexStore#revision}. Thread-safe.
+ * them for each search. {@link Revisions} has the changes since a count. Thread-safe.
  */
 public final class TermCounts {
     /**
      * The documents up to a number that have a term.
      *
-     * @param revision that of the index when they were counted
+     * @param revision the latest one when they were counted
      */
     public record Count(long revision, long lastNumber, long documents) {}
 
@@ -23,14 +23,9 @@ public final class TermCounts {
 
     private final Map<String, Count> byHead = new ConcurrentHashMap<>();
 
-    /**
-     * Returns a count that holds for a state of the index. If none is known, it covers no document.
-     */
-    public Count get(String head, long revision, long lastNumber) {
-        Count known = byHead.get(head);
-        return known != null && known.revision == revision && known.lastNumber <= lastNumber
-                ? known
-                : new Count(revision, 0, 0);
+    /** Returns the last count of a term, or null. */
+    public @Nullable Count get(String head) {
+        return byHead.get(head);
     }
 
     /** Records a count, which must come from committed writes. */

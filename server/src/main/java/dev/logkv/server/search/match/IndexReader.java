@@ -11,6 +11,7 @@ import dev.logkv.server.search.index.Field;
 import dev.logkv.server.search.index.Heads;
 import dev.logkv.server.search.index.Index;
 import dev.logkv.server.search.index.IndexStore;
+import dev.logkv.server.search.index.Revisions;
 import dev.logkv.server.search.index.Schema;
 import dev.logkv.server.search.index.TermCounts;
 import dev.logkv.server.search.index.Totals;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -218,43 +220,87 @@ public final class IndexReader implements AutoCloseable {
 
     /** Returns the documents that have any of some terms. */
     DocumentSet documentsWith(List<String> heads) {
-        DocumentSet found = documentsAfter(0, heads);
-        counts.put(heads, found.size());
-        return found;
-    }
-
-    private DocumentSet documentsAfter(long last, List<String> heads) {
         DocumentSet found = newSet();
         for (String head : heads) {
-            Range range =
-                    Range.of(IndexStore.key(head, last + 1), IndexStore.key(head, Long.MAX_VALUE));
-            var _ = scan(range, Long.MAX_VALUE, (_, number) -> found.add(number));
+            var _ = scan(rangeOf(head), Long.MAX_VALUE, (_, number) -> found.add(number));
+        }
+        if (expired.isEmpty()) {
+            counts.put(heads, found.size());
         }
         return found;
     }
 
-    /** Counts the documents with a term in all fields that can have it. */
+    /**
+     * Counts the documents with a term in all fields that can have it. Like the totals, that
+     * includes expired ones until they are deleted.
+     */
     long countDocuments(List<String> heads) {
         return counts.computeIfAbsent(heads, this::countAnew);
     }
 
     private long countAnew(List<String> heads) {
-        // An expired document must not count, and a node of an older release records no revision.
-        boolean isShared =
-                expired.isEmpty()
+        // Neither a build nor a node of an older release logs its revisions.
+        boolean isLogged =
+                index.definition().isBuilt()
                         && database.keyspace().allowsLayout(Layout.EXTENDED_SEARCH_VERSION);
-        long revision = store.revision();
-        TermCounts.Count known =
-                index.counts().get(heads.getFirst(), revision, isShared ? totals.lastNumber() : 0);
-        DocumentSet added = documentsAfter(known.lastNumber(), heads);
-        long count = known.documents() + added.size();
-        added.release();
-        if (isShared && effort.isDeferred()) {
+        Revisions revisions = store.revisions();
+        TermCounts.Count known = isLogged ? index.counts().get(heads.getFirst()) : null;
+        long count =
+                known != null
+                                && known.lastNumber() <= totals.lastNumber()
+                                && revisions.reaches(known.revision())
+                                && (revisions.latest() - known.revision()) * Effort.GET
+                                        < known.documents()
+                        ? known.documents()
+                                + changeSince(known, heads)
+                                + countAfter(known.lastNumber(), heads)
+                        : countAfter(0, heads);
+        if (isLogged && effort.isDeferred()) {
             index.counts()
                     .put(
                             heads.getFirst(),
-                            new TermCounts.Count(revision, totals.lastNumber(), count));
+                            new TermCounts.Count(revisions.latest(), totals.lastNumber(), count));
         }
+        return count;
+    }
+
+    /** Returns by how much later changes of the counted documents have raised a count. */
+    private long changeSince(TermCounts.Count known, List<String> heads) {
+        long change = 0;
+        IntConsumer spender = bytes -> effort.spend(Effort.GET + Effort.ofBytes(bytes));
+        for (Map.Entry<Long, Map<String, Boolean>> had :
+                store.revisions().before(known.revision(), heads, spender).entrySet()) {
+            boolean wasCounted = false;
+            boolean isCounted = false;
+            for (String head : had.getKey() <= known.lastNumber() ? heads : List.<String>of()) {
+                effort.spend(Effort.GET);
+                boolean has = store.posting(IndexStore.key(head, had.getKey())) != null;
+                wasCounted |= had.getValue().getOrDefault(head, has);
+                isCounted |= has;
+            }
+            change += Boolean.compare(isCounted, wasCounted);
+        }
+        return change;
+    }
+
+    private long countAfter(long last, List<String> heads) {
+        DocumentSet found = newSet();
+        long first = Math.max(last, droppedThrough) + 1;
+        for (String head : heads) {
+            effort.spend(Effort.SEEK);
+            try (Scan scan =
+                    store.postings(
+                            Range.of(
+                                    IndexStore.key(head, first),
+                                    IndexStore.key(head, Long.MAX_VALUE)))) {
+                while (scan.next()) {
+                    effort.spend(1);
+                    found.add(IndexStore.numberIn(scan.key()));
+                }
+            }
+        }
+        long count = found.size();
+        found.release();
         return count;
     }
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Finds where one matching document has the words of a query. As in Redis, a word counts in every
- * text field, and the positions continue from one field to the next.
+ * Finds where one matching document has the words of a query. As in Redis, the positions continue
+ * from one field to the next.
  */
 final class WordPositions {
     private final IndexReader index;
@@ -31,9 +31,9 @@ final class WordPositions {
     IntStream in(Field field, Condition matched) {
         return switch (matched) {
             case Condition.Term term ->
-                    isOfText(term.fields()) ? of(term.head(field)) : IntStream.empty();
+                    term.fields().contains(field) ? of(term.head(field)) : IntStream.empty();
             case Condition.Pattern(List<Field> fields, WordPattern pattern) ->
-                    isOfText(fields) ? of(field, pattern) : IntStream.empty();
+                    fields.contains(field) ? of(field, pattern) : IntStream.empty();
             case Condition.Phrase phrase -> in(field, phrase.wordsIn(phrase.fields()));
             case Condition.Close close -> in(field, close.all());
             case Condition.Weighted weighted -> in(field, weighted.part());
@@ -129,9 +129,5 @@ final class WordPositions {
         return value == null
                 ? IntStream.empty()
                 : IntStream.of(Occurrences.decode(value).positions());
-    }
-
-    private static boolean isOfText(List<Field> fields) {
-        return fields.stream().anyMatch(Field::isText);
     }
 }
