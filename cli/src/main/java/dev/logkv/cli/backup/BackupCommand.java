@@ -269,9 +269,10 @@ public final class BackupCommand implements Callable<Integer> {
         if (pruned.backups() > 0 && !quiet.isSet()) {
             Output out = context.streams().out();
             out.line(
-                    "deleted %s older backups, reclaimed %s"
+                    "deleted %s older backup%s, reclaimed %s"
                             .formatted(
                                     Humanize.count(pruned.backups()),
+                                    pruned.backups() == 1 ? "" : "s",
                                     Humanize.bytes(pruned.bytes())));
             out.flush();
         }

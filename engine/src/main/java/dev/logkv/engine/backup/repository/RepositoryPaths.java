@@ -257,7 +257,7 @@ public record RepositoryPaths(
         } catch (LogKVException.Locked other) {
             Cleanup.after(other, directory::close);
             throw new LogKVException.Locked(
-                    "another call is making or deleting backups in %s; wait for it, or stop it if it is a continuous backup"
+                    "another backup or prune is making or deleting backups in %s; wait for it, or stop it if it is a continuous backup"
                             .formatted(path),
                     other);
         } catch (Throwable failure) {
