@@ -64,7 +64,7 @@ record Preset(String name, String description, Map<String, String> defaults) {
                             "--workloads trades,index,documents --entries 800000 --rounds 3"
                                     + " --engines logkv-zstd,rocksdb-zstd,rocksdb-zstd-16k,"
                                     + "logkv"
-                                    + " --warm-up 1 --seconds 1"),
+                                    + " --warm-up 1 --seconds 1 --compacted true"),
                     of(
                             "slow-device",
                             "JVM pauses during cold reads from a throttled disk. Needs root.",

@@ -83,7 +83,8 @@ final class SuiteCommand implements Callable<Integer> {
             names = "--compacted",
             arity = "1",
             paramLabel = "BOOLEAN",
-            description = "Whether points and ycsb compact their store after the fill.")
+            description =
+                    "Whether points, ycsb and the data sets compact their store before the reads.")
     private boolean compacted;
 
     @Option(

@@ -33,7 +33,7 @@ final class Excerpt {
                     entry("headline", LATENCIES + "|" + SIZES + "|" + EMPTY_RANGE),
                     entry("classic", SIZES),
                     entry("java", LATENCIES),
-                    entry("compressible", LATENCIES + "|" + SIZES),
+                    entry("compressible", LATENCIES + "|" + SIZES + "|^.*-space: .*\n"),
                     entry("values", LATENCIES + "|" + SIZES),
                     // The speed-up stands for the rate of two threads.
                     entry("threads", "^\\| [\\w-]+ on 2 threads \\|.*\n"),

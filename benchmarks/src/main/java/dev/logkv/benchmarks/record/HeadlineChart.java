@@ -31,14 +31,14 @@ record HeadlineChart(JsonNode results) {
                     Map.entry("random", "Random bytes"));
     private static final List<Panel> PANELS =
             List.of(
-                    new Panel("-fill-again", "million puts per second", HeadlineChart::millions),
                     new Panel("-get", "million gets per second", HeadlineChart::millions),
                     new Panel(
-                            "-scan", "million scanned entries per second", HeadlineChart::millions),
+                            "-seek+10", "million short scans per second", HeadlineChart::millions),
+                    new Panel("-fill-again", "million puts per second", HeadlineChart::millions),
                     new Panel(
-                            "-compact",
-                            "disk space / data; less is better",
-                            round -> round.path("figures").path("files / raw").asDouble()));
+                            "-space",
+                            "bytes of data per byte on disk",
+                            round -> 1 / round.path("figures").path("files / raw").asDouble()));
 
     private static final int BAR_PIXELS_MAX = 125;
     private static final int ROW_PIXELS = 15;

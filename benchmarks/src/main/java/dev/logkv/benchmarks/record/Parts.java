@@ -46,9 +46,10 @@ final class Parts {
                             LogKV has its default options. RocksDB has its default compression, a
                             Bloom filter, and a block cache of 256 MiB, which holds all of the data.
                             `fill` runs in a new JVM, and `fill-again` repeats it with a new store.
-                            The stores are compacted before the reads and before their size is
-                            measured, except for LMDB, which has no compaction. Put rates exclude that
-                            time, which `compact: seconds` shows. There are three rounds.\
+                            The first store is read as written, once its background work has ended,
+                            so its latest writes are in the memtable. `seek+10` reads ten entries
+                            from a random key, and `space` is the size after a flush and closing. The
+                            second store is compacted, except in LMDB. There are three rounds.\
                             """),
                     new Part(
                             "classic",
@@ -92,7 +93,7 @@ final class Parts {
                             values (`index`), and 30,000 documents of 32 trades. The trades
                             are generated unless the command names a file. No put waits
                             for a sync. After the fill, the store is
-                            compacted and closed, and its files are measured. For `get` and
+                            compacted, and its files are measured. For `get` and
                             `scan`, RocksDB's block cache and LogKV's whole memory budget are
                             256 MiB, more than any of the data sets. RocksDB has its default 4 KiB
                             blocks, and the 16 KiB that its wiki suggests. `fill` runs in a new

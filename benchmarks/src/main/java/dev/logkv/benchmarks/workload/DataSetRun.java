@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,10 +20,10 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Fills a store with a data set, and compacts and closes it. Then it opens the store with a cache
- * that can hold all of the data, for gets and a scan. Last, it fills and compacts a new store, and
- * measures its size: the first fill is so short that it mostly measures the JIT compiler. Results
- * are checked by their CRC-32C, which costs fewer cache misses than a comparison with the original.
+ * Fills a store with a data set, and reads and measures it when its background work has ended. Its
+ * cache can hold all of the data. Then it fills and compacts a new store: the first fill is so
+ * short that it mostly measures the JIT compiler. Results are checked by their CRC-32C, which costs
+ * fewer cache misses than a comparison with the original.
  */
 final class DataSetRun extends Family {
 
@@ -32,11 +33,13 @@ final class DataSetRun extends Family {
     /** About the size of a trade's key and JSON. */
     private static final int TRADE_BYTES = 170;
 
+    private static final int SHORT_SCAN = 10;
+
     private final DataSet data;
 
-    /** A key to get, and the checksum of its value. */
+    /** A key to read, its position in the order of the keys, and the checksum of its entry. */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and engines take arrays
-    private record Probe(byte[] key, int checksum) {}
+    private record Probe(byte[] key, int rank, int checksum) {}
 
     DataSetRun(DataSet data) {
         this(data.name().toLowerCase(Locale.ROOT), data);
@@ -45,7 +48,7 @@ final class DataSetRun extends Family {
     private DataSetRun(String name, DataSet data) {
         super(
                 name,
-                Stream.of("-fill", "-get", "-scan", "-fill-again", "-compact")
+                Stream.of("-fill", "-get", "-seek+10", "-scan", "-space", "-fill-again", "-compact")
                         .map(name::concat)
                         .toList(),
                 Capability.ORDER);
@@ -66,21 +69,24 @@ final class DataSetRun extends Family {
     public void run(Session session, int step) throws IOException {
         Plan plan = session.plan();
         List<Row> rows = data.rows(plan);
-        try (Engine engine = open(session, rows)) {
-            session.fill(name() + "-fill", (_, meter) -> fill(engine, rows, meter));
-            compact(session, engine);
-        }
-        List<Probe> warmUp = probes(rows, plan.operations(), plan.seed());
-        List<Probe> measured = probes(rows, plan.operations(), plan.seed() + 1);
-        int[] checksums =
+        List<Row> sorted =
                 rows.stream()
                         .sorted(Comparator.comparing(Row::key, Arrays::compareUnsigned))
-                        .mapToInt(row -> checksum(row.key(), row.value()))
-                        .toArray();
+                        .toList();
+        int[] checksums =
+                sorted.stream().mapToInt(row -> checksum(row.key(), row.value())).toArray();
+        List<Probe> warmUp = probes(sorted, plan.operations(), plan.seed());
+        List<Probe> measured = probes(sorted, plan.operations(), plan.seed() + 1);
         try (Engine engine = open(session, rows)) {
+            session.fill(name() + "-fill", (_, meter) -> fill(engine, rows, meter));
+            session.compactIfPlanned(engine);
+            engine.settle();
             scan(engine, checksums, Meter.unlimited());
             session.warmUp(name() + "-get", 1, (_, meter) -> get(engine, warmUp, meter));
             session.measure(name() + "-get", 1, (_, meter) -> get(engine, measured, meter));
+            String seeks = name() + "-seek+10";
+            session.warmUp(seeks, 1, (_, meter) -> seek(engine, warmUp, checksums, meter));
+            session.measure(seeks, 1, (_, meter) -> seek(engine, measured, checksums, meter));
             // A small data set is scanned repeatedly, or one pause would decide the result.
             int passes = Math.ceilDiv(plan.entries(), rows.size());
             session.measureWarm(
@@ -89,7 +95,10 @@ final class DataSetRun extends Family {
                     (_, meter) ->
                             IntStream.range(0, passes)
                                     .forEach(_ -> scan(engine, checksums, meter)));
+            // RocksDB would otherwise keep its latest writes in an uncompressed log.
+            engine.flush();
         }
+        session.report(name() + "-space", space(session, rows));
         Trees.delete(session.directory());
         Files.createDirectories(session.directory());
         build(session, rows);
@@ -108,17 +117,16 @@ final class DataSetRun extends Family {
             session.fill(name() + "-fill-again", (_, meter) -> fill(engine, rows, meter));
             compactSeconds = compact(session, engine);
         }
+        var figures = new HashMap<>(space(session, rows));
+        figures.put("seconds", compactSeconds);
+        session.report(name() + "-compact", figures);
+    }
+
+    /** Returns the size of the closed store. */
+    private static Map<String, Double> space(Session session, List<Row> rows) {
         double raw = rows.stream().mapToLong(row -> row.key().length + row.value().length).sum();
         double files = Disk.usedBytes(session.directory());
-        session.report(
-                name() + "-compact",
-                Map.of(
-                        "seconds",
-                        compactSeconds,
-                        "files MB",
-                        files / 1e6,
-                        "files / raw",
-                        files / raw));
+        return Map.of("files MB", files / 1e6, "files / raw", files / raw);
     }
 
     /** Compacts the store if the engine can, and returns the seconds that took. */
@@ -140,10 +148,13 @@ final class DataSetRun extends Family {
     }
 
     /** Copies random keys in advance, so that fetching the next is not a cache miss. */
-    private static List<Probe> probes(List<Row> rows, int count, long seed) {
+    private static List<Probe> probes(List<Row> sorted, int count, long seed) {
         return IntStream.range(0, count)
-                .mapToObj(i -> rows.get((int) Mix.below(rows.size(), seed, i)))
-                .map(row -> new Probe(row.key().clone(), checksum(row.key(), row.value())))
+                .map(i -> (int) Mix.below(sorted.size(), seed, i))
+                .mapToObj(rank -> {
+                    Row row = sorted.get(rank);
+                    return new Probe(row.key().clone(), rank, checksum(row.key(), row.value()));
+                })
                 .toList();
     }
 
@@ -152,6 +163,24 @@ final class DataSetRun extends Family {
             byte[] value = engine.get(probe.key());
             if (value == null || checksum(probe.key(), value) != probe.checksum()) {
                 throw wrong("a get", probe.key());
+            }
+            if (!meter.lap()) {
+                return;
+            }
+        }
+    }
+
+    /** Reads a few entries from each key on. */
+    private static void seek(Engine engine, List<Probe> probes, int[] checksums, Meter meter) {
+        for (Probe probe : probes) {
+            int end = Math.min(probe.rank() + SHORT_SCAN, checksums.length);
+            try (EntryCursor cursor = engine.scan(probe.key(), false)) {
+                for (int rank = probe.rank(); rank < end; rank++) {
+                    if (!cursor.next()
+                            || checksum(cursor.key(), cursor.value()) != checksums[rank]) {
+                        throw wrong("a short scan", probe.key());
+                    }
+                }
             }
             if (!meter.lap()) {
                 return;

@@ -19,12 +19,12 @@ class HeadlineChartTest {
                   "logkv": {"files-get": [{"operations": 5000000, "seconds": 1},
                     {"operations": 5000000, "seconds": 5}, {"operations": 5000000, "seconds": 2.5}]},
                   "lmdb": {"files-get": [{"operations": 1234000, "seconds": 1}],
-                    "files-compact": [{"figures": {"files / raw": 1.75}}]}}}
+                    "files-space": [{"figures": {"files / raw": 0.4}}]}}}
                 """;
 
         assertThat(new HeadlineChart(Json.LINES.readTree(results)).svg())
                 .containsSubsequence("gets", "LogKV", "width=\"50\"", "M25 ", "H125", ">2.00<")
-                .containsSubsequence("LMDB", ">1.23<", "disk space", "LMDB", ">1.75<")
+                .containsSubsequence("LMDB", ">1.23<", "on disk", "LMDB", ">2.50<")
                 .doesNotContain("RocksDB");
     }
 
