@@ -276,6 +276,18 @@ final class Parts {
                             The CPU time includes the background work after each run.\
                             """),
                     new Part(
+                            "server-queries",
+                            "Server: pages, text and vectors",
+                            660,
+                            List.of(LAUNCHER, DEBIAN_INDEXES),
+                            "server queries --sets pages,packages,vectors --seconds 1 --timeout 300",
+                            "--documents 2000 --vectors 1000 --seconds 0.1",
+                            """
+                            The packages are Debian's, and the vectors have 768 generated dimensions.
+                            SQLite and Lucene run in the client's process, so their times include no
+                            protocol, and they load their data in one transaction.\
+                            """),
+                    new Part(
                             "server-latency",
                             "Server: latency",
                             480,
