@@ -32,7 +32,7 @@ final class Parts {
                     new Part(
                             "headline",
                             "Headline results",
-                            650,
+                            700,
                             List.of(DEBIAN_INDEXES),
                             "headline",
                             SUITE_TRIAL,
@@ -48,8 +48,9 @@ final class Parts {
                             `fill` runs in a new JVM, and `fill-again` repeats it with a new store.
                             The first store is read as written, once its background work has ended,
                             so its latest writes are in the memtable. `seek+10` reads ten entries
-                            from a random key, and `space` is the size after a flush and closing. The
-                            second store is compacted, except in LMDB. There are three rounds.\
+                            from a random key, and `space` is the size after a flush and closing, which
+                            compacts a LogKV store of up to 128 MiB. The second store is compacted,
+                            except in LMDB. There are three rounds.\
                             """),
                     new Part(
                             "classic",
@@ -278,14 +279,15 @@ final class Parts {
                     new Part(
                             "server-queries",
                             "Server: pages, text and vectors",
-                            660,
+                            380,
                             List.of(LAUNCHER, DEBIAN_INDEXES),
                             "server queries --sets pages,packages,vectors --seconds 1 --timeout 300",
                             "--documents 2000 --vectors 1000 --seconds 0.1",
                             """
                             The packages are Debian's, and the vectors have 768 generated dimensions.
                             SQLite and Lucene run in the client's process, so their times include no
-                            protocol, and they load their data in one transaction.\
+                            protocol, and they load their data in one transaction. Lucene keeps 100
+                            candidates, and runs without the incubating Vector API.\
                             """),
                     new Part(
                             "server-latency",
