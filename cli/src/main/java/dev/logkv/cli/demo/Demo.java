@@ -153,11 +153,11 @@ public final class Demo {
             prices.measure(() -> market.price(symbol));
         }
         int scanCount = Math.ceilDiv(reads, READS_FOR_A_SCAN);
-        var scans = new Latencies(scanCount);
-        for (int i = 0; i < scanCount; i++) {
-            String symbol = symbols.get(random.nextInt(symbols.size()));
-            scans.measure(() -> market.lastTrades(symbol, SCANNED_TRADES));
-        }
+        Latencies coldScans = scan(market, symbols, scanCount);
+        // The JIT compiler needs this many calls, and competes for the cores until then.
+        int warmUp = 2 * reads;
+        var _ = scan(market, symbols, warmUp);
+        Latencies scans = scan(market, symbols, scanCount);
         started = System.nanoTime();
         long walked = market.countTrades();
         long walk = System.nanoTime() - started;
@@ -165,14 +165,28 @@ public final class Demo {
         var table = latencyTable();
         addRow(table, "a trade by its key", trades);
         addRow(table, "the latest price", prices);
-        addRow(table, "the last " + SCANNED_TRADES + " trades, backwards", scans);
+        addRow(table, "the last " + SCANNED_TRADES + " trades, backwards", coldScans);
+        addRow(table, "the same, once compiled", scans);
         table.row("all trades in order", Humanize.count(walked), Humanize.rate(walked, walk));
         print(table);
         line(
                 "  The first scan took "
                         + Humanize.time(firstScan)
                         + ", because it sorts the recent writes.");
+        line(
+                "  The JVM is cold, except in the row that follows "
+                        + Humanize.count(warmUp)
+                        + " more scans.");
         showMarket(market, symbols);
+    }
+
+    private Latencies scan(MarketStore market, List<String> symbols, int scanCount) {
+        var scans = new Latencies(scanCount);
+        for (int i = 0; i < scanCount; i++) {
+            String symbol = symbols.get(random.nextInt(symbols.size()));
+            scans.measure(() -> market.lastTrades(symbol, SCANNED_TRADES));
+        }
+        return scans;
     }
 
     private void showMarket(MarketStore market, List<String> symbols) {
