@@ -54,9 +54,9 @@ class InfoCommandTest {
                         "Store",
                         "Keyspace");
         assertThat(titles("INFO all"))
-                .hasSize(14)
+                .hasSize(15)
                 .contains("Commandstats")
-                .isEqualTo(titles("INFO default commandstats latencystats"));
+                .isEqualTo(titles("INFO default commandstats latencystats search"));
         assertThat(titles("INFO cpu SERVER cpu nosuch")).containsExactly("Server", "CPU");
         server.expect(
                 "INFO cluster replication",

@@ -556,7 +556,7 @@ public final class SeededBugs {
                         "holds"),
                 SeededBug.of(
                         "a hold gets its name before its bytes are durable",
-                        "log/retention/Holds.java",
+                        "base/fs/Directory.java",
                         "file.fsync();",
                         "",
                         "holds"),
@@ -579,13 +579,13 @@ public final class SeededBugs {
         return List.of(
                 SeededBug.of(
                         "a backup is there before the names of the files that it needs",
-                        "backup/repository/DirectoryStorage.java",
-                        "throw failure; } directory.sync();",
+                        "base/fs/Directory.java",
+                        "throw failure; } sync();",
                         "throw failure; }",
                         "backups made"),
                 SeededBug.of(
                         "what a segment of the log has grown by in a backup is not forced",
-                        "backup/repository/DirectoryStorage.java",
+                        "base/fs/Directory.java",
                         "file.fsync();",
                         "",
                         "backups made"),
@@ -598,8 +598,8 @@ public final class SeededBugs {
                 SeededBug.of(
                         "a restored store is there before its files are durable",
                         "backup/restore/StoreRestore.java",
-                        "file.fsync(); return stored;",
-                        "return stored;",
+                        "file.fsync(); return file;",
+                        "return file;",
                         "backups restored"));
     }
 
