@@ -356,10 +356,7 @@ class RedisImportTest {
             throws IOException {
         serving =
                 (start, db) -> {
-                    start.succeed();
-                    RedisSnapshots snapshots = snapshots(start);
-                    snapshots.retire();
-                    snapshots.accept(db);
+                    RedisSnapshots snapshots = takeOverAndSave(start, db);
                     assertThat(snapshots.file().toFile().delete()).isTrue();
                     snapshots.saveAtStop(db, false);
                     assertThat(snapshots.file())
@@ -412,10 +409,7 @@ class RedisImportTest {
         Files.copy(SNAPSHOT, volume.resolve("dump.rdb"));
         serving =
                 (start, db) -> {
-                    start.succeed();
-                    RedisSnapshots snapshots = snapshots(start);
-                    snapshots.retire();
-                    snapshots.accept(db);
+                    RedisSnapshots snapshots = takeOverAndSave(start, db);
                     db.put(new byte[1], new byte[1]);
                     assertThat(volume.resolve("dump.rdb.new").toFile().mkdir()).isTrue();
                     assertThatThrownBy(() -> snapshots.saveAtStop(db, false))
@@ -487,6 +481,14 @@ class RedisImportTest {
                 + moduleId("ft_index0").substring(0, 8)
                 + (char) version
                 + Text.of(Arrays.copyOf(bytes.array(), bytes.position() + 1));
+    }
+
+    private RedisSnapshots takeOverAndSave(FirstStart start, LogKV db) {
+        start.succeed();
+        RedisSnapshots snapshots = snapshots(start);
+        snapshots.retire();
+        snapshots.accept(db);
+        return snapshots;
     }
 
     private RedisSnapshots snapshots(FirstStart start, String... arguments) {

@@ -156,7 +156,7 @@ final class Indexer {
             if (value.length > 0 || !kept.contains(head)) {
                 store.putPosting(head, number, value);
             }
-            if (revised != null && !kept.contains(head)) {
+            if (!kept.contains(head)) {
                 revise(field, head, true);
             }
         });

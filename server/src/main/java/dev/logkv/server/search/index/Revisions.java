@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
  */
 public final class Revisions {
     /** The number of revisions that the log keeps. On disk: never change. */
-    private static final int KEPT = 4096;
+    public static final int KEPT = 4096;
 
     // The first bytes of the keys, beside those of IndexStore. On disk: never change.
     private static final byte[] LATEST = {5};
@@ -34,11 +34,6 @@ public final class Revisions {
     public long latest() {
         byte[] stored = records.getShared(LATEST);
         return stored == null ? 0 : IndexStore.numberIn(stored);
-    }
-
-    /** Returns whether the log has all changes after a revision. */
-    public boolean reaches(long revision) {
-        return revision <= latest() && latest() - revision <= KEPT;
     }
 
     /**

@@ -243,25 +243,30 @@ public final class IndexReader implements AutoCloseable {
         boolean isLogged =
                 index.definition().isBuilt()
                         && database.keyspace().allowsLayout(Layout.EXTENDED_SEARCH_VERSION);
-        Revisions revisions = store.revisions();
         TermCounts.Count known = isLogged ? index.counts().get(heads.getFirst()) : null;
         long count =
-                known != null
-                                && known.lastNumber() <= totals.lastNumber()
-                                && revisions.reaches(known.revision())
-                                && (revisions.latest() - known.revision()) * Effort.GET
-                                        < known.documents()
+                known != null && isWorthUpdating(known)
                         ? known.documents()
                                 + changeSince(known, heads)
                                 + countAfter(known.lastNumber(), heads)
                         : countAfter(0, heads);
         if (isLogged && effort.isDeferred()) {
-            index.counts()
-                    .put(
-                            heads.getFirst(),
-                            new TermCounts.Count(revisions.latest(), totals.lastNumber(), count));
+            var latest =
+                    new TermCounts.Count(store.revisions().latest(), totals.lastNumber(), count);
+            index.counts().put(heads.getFirst(), latest);
         }
         return count;
+    }
+
+    /**
+     * Returns whether the log has all changes since a count, and they cost less than a new count.
+     */
+    private boolean isWorthUpdating(TermCounts.Count known) {
+        long changes = store.revisions().latest() - known.revision();
+        return known.lastNumber() <= totals.lastNumber()
+                && changes >= 0
+                && changes <= Revisions.KEPT
+                && changes * Effort.GET < known.documents();
     }
 
     /** Returns by how much later changes of the counted documents have raised a count. */
