@@ -48,7 +48,7 @@ final class SavedCommands {
     /** How long a write may wait for a slow disk. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** The end of the error for an index that cannot be created. */
+    /** The advice that follows the error when one of Redis's search indexes cannot be created. */
     static final String INDEX_ADVICE =
             ". Start Redis on these files, drop the index with FT.DROPINDEX or create it without that feature, run SAVE and BGREWRITEAOF, and stop Redis when that has finished";
 

@@ -475,7 +475,10 @@ public final class BackupFollower implements AutoCloseable {
         return isCovered;
     }
 
-    /** Omits the first audit, for a writer that takes turns with another. */
+    /**
+     * Omits the first {@link Audit}, which lists all objects. A writer that takes turns with
+     * another would repeat it at each turn.
+     */
     public void skipAudit() {
         audit.skip();
     }

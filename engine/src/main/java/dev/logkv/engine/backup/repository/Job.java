@@ -168,7 +168,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** Returns whether the results are no longer wanted. Any thread may call this. */
+    /** Returns whether the job is closed, so that a running request can give up. Thread-safe. */
     boolean isClosed() {
         return isClosed;
     }

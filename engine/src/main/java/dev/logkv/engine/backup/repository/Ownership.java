@@ -311,7 +311,10 @@ public record Ownership(
                         .formatted(repository, reason));
     }
 
-    /** Returns whether the store's log may continue the newest backup of a member. */
+    /**
+     * Returns whether this store's log may be the continuation of the log in the newest backup of a
+     * member, which is a store that has written to the repository.
+     */
     boolean continues(Member member) {
         return continuityOf(member) != Continuity.BROKEN;
     }

@@ -63,7 +63,7 @@ final class Intake {
 
     private Job.@Nullable Task take(Job job, LogPart part, long lastMillis, Sink<StoredPart> sink)
             throws IOException {
-        // The header of an empty segment may not be in its file yet.
+        // A segment without records may not have written its header yet, so copy that from memory.
         ByteSource source =
                 part.usedBytes() == SegmentHeader.BYTES
                         ? (_, _) -> part.header().toBytes()

@@ -37,7 +37,10 @@ final class Functions {
 
     private Functions() {}
 
-    /** Returns the function of a name. Throws if it is unknown or has another arity. */
+    /**
+     * Returns the function that an expression calls by this name. Throws if there is none, or if it
+     * takes another number of arguments.
+     */
     static Function<List<Value>, Value> named(String name, int arguments) {
         Definition definition =
                 switch (name) {

@@ -68,7 +68,10 @@ final class WordPositions {
                         first -> end(lists, first, isOrdered) - first - (lists.size() - 1) <= slop);
     }
 
-    /** Returns the last position of the shortest span from a position on that has all parts. */
+    /**
+     * Returns where the shortest span ends that starts at {@code first} and has a position of each
+     * list, or {@code Long.MAX_VALUE} if there is no such span.
+     */
     private long end(List<int[]> lists, int first, boolean isOrdered) {
         index.effort().spend(lists.size());
         int last = first;
@@ -83,7 +86,10 @@ final class WordPositions {
         return last;
     }
 
-    /** Returns the sorted positions of each part that has any. */
+    /**
+     * Returns the positions of the words of each part of a query, sorted and counted across all
+     * text fields. A part without words in the document is left out.
+     */
     private List<int[]> inAllFields(List<Condition> parts) {
         List<IntStream.Builder> all = parts.stream().map(_ -> IntStream.builder()).toList();
         Document document = index.document(number);
