@@ -12,12 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the options that restrict a search, change its scores, or shape the returned texts. */
+@Tag("slow")
+@Tag("portable")
 class SearchOptionsTest {
     @RegisterExtension final TestServer server = new TestServer();
 
@@ -165,6 +168,18 @@ class SearchOptionsTest {
 
         assertThat(call("FT.SEARCH", "j", "z w", "INORDER", "NOCONTENT")).isEqualTo("[:1, j1]");
         assertThat(call("FT.SEARCH", "j", "w z", "INORDER", "NOCONTENT")).isEqualTo("[:0]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x y, 99", "x z, 200", "y z, 100", "z w, 0", "x w, 201"})
+    void slop_acrossAnArray_counts99WordsBetweenItsElements(String query, int slop) {
+        server.run("FT.CREATE j ON JSON PREFIX 1 j SCHEMA $.a AS a TEXT $.b AS b TEXT");
+        call("JSON.SET", "j1", "$", "{\"a\":[\"x\",\"y v\",\"z\"],\"b\":\"w\"}");
+
+        assertThat(call("FT.SEARCH", "j", query, "SLOP", slop, "NOCONTENT")).isEqualTo("[:1, j1]");
+        if (slop > 0) {
+            assertThat(call("FT.SEARCH", "j", query, "SLOP", slop - 1)).isEqualTo("[:0]");
+        }
     }
 
     @Test

@@ -67,6 +67,14 @@ public record Index(IndexDefinition definition, Schema schema, TermCounts counts
         return frequencies.values().stream().reduce(0.0, Math::max);
     }
 
+    /** Returns the gaps in a text field of a JSON document. */
+    public Gaps gaps(Item item, Field field) {
+        List<byte[]> values = field.valuesIn(item, _ -> {});
+        return values.size() == 1 && values.getFirst()[0] != '['
+                ? Gaps.NONE
+                : new Postings(item.keyspace(), schema, field, values).gaps();
+    }
+
     private Postings postings(Item item, Field field) {
         return new Postings(item.keyspace(), schema, field, field.valuesIn(item, _ -> {}));
     }

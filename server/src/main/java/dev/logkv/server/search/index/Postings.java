@@ -26,9 +26,6 @@ final class Postings {
     /** The most postings of a key, so that its expiry or eviction fits into one commit. */
     private static final int COUNT_MAX = 25_000;
 
-    /** The distance between the words of two values, which no phrase spans. */
-    private static final int VALUE_GAP = 2;
-
     /** The estimated heap size of a posting, without its term. */
     private static final int POSTING_BYTES = 128;
 
@@ -38,6 +35,7 @@ final class Postings {
     private final Map<String, byte[]> byHead = new LinkedHashMap<>();
     private final Map<String, Positions> byWord = new HashMap<>();
     private final Map<String, String> longWords = new HashMap<>();
+    private final Positions laterValues = new Positions();
     private int words;
     private int position;
     private boolean hasValue;
@@ -82,6 +80,10 @@ final class Postings {
         return words;
     }
 
+    Gaps gaps() {
+        return new Gaps(laterValues.toArray());
+    }
+
     private void addJson(byte[] json) {
         switch (json[0]) {
             case 'n' -> {}
@@ -115,8 +117,11 @@ final class Postings {
             addWord("");
         } else {
             keyspace.overlay().budget().reserve(value.length); // for the positions
+            if (position > 0) {
+                laterValues.add(position);
+            }
             Words.forEach(Text.of(value), this::addWord);
-            position += VALUE_GAP;
+            position += Gaps.STORED_WORDS;
         }
     }
 

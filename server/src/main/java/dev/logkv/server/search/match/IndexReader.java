@@ -8,6 +8,7 @@ import dev.logkv.server.keyspace.Names;
 import dev.logkv.server.resp.Text;
 import dev.logkv.server.search.index.Document;
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Gaps;
 import dev.logkv.server.search.index.Heads;
 import dev.logkv.server.search.index.Index;
 import dev.logkv.server.search.index.IndexStore;
@@ -339,6 +340,13 @@ public final class IndexReader implements AutoCloseable {
     /** See {@link Index#frequencyMax}. */
     double frequencyMax(long number) {
         return fromKey(number, item -> item.exists() ? index.frequencyMax(item) : 0);
+    }
+
+    /** Returns the gaps in a document's text field, which has one value unless it is JSON. */
+    Gaps gaps(Field field, long number) {
+        return field.path() == null
+                ? Gaps.NONE
+                : fromKey(number, item -> item.exists() ? index.gaps(item, field) : Gaps.NONE);
     }
 
     /** Computes something that the index does not store from a document's key. */

@@ -2,11 +2,13 @@ package dev.logkv.server.search.match;
 
 import dev.logkv.server.search.index.Document;
 import dev.logkv.server.search.index.Field;
+import dev.logkv.server.search.index.Gaps;
 import dev.logkv.server.search.index.Occurrences;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Finds where one matching document has the words of a query. As in Redis, the positions continue
@@ -21,6 +23,8 @@ final class WordPositions {
      * time.
      */
     private final IdentityHashMap<Condition, Boolean> matches = new IdentityHashMap<>();
+
+    private final IdentityHashMap<Field, Gaps> gaps = new IdentityHashMap<>();
 
     WordPositions(IndexReader index, long number) {
         this.index = index;
@@ -56,14 +60,14 @@ final class WordPositions {
      * among them.
      */
     boolean areClose(List<Condition> parts, int slop, boolean isOrdered) {
-        List<int[]> lists = inAllFields(parts);
+        List<long[]> lists = inAllFields(parts);
         if (lists.size() < 2) {
             return true;
         }
         // Try each position as the first, with the nearest later one of each part.
-        List<int[]> starts = isOrdered ? lists.subList(0, 1) : lists;
+        List<long[]> starts = isOrdered ? lists.subList(0, 1) : lists;
         return starts.stream()
-                .flatMapToInt(IntStream::of)
+                .flatMapToLong(LongStream::of)
                 .anyMatch(
                         first -> end(lists, first, isOrdered) - first - (lists.size() - 1) <= slop);
     }
@@ -72,10 +76,10 @@ final class WordPositions {
      * Returns where the shortest span ends that starts at {@code first} and has a position of each
      * list, or {@code Long.MAX_VALUE} if there is no such span.
      */
-    private long end(List<int[]> lists, int first, boolean isOrdered) {
+    private long end(List<long[]> lists, long first, boolean isOrdered) {
         index.effort().spend(lists.size());
-        int last = first;
-        for (int[] list : lists) {
+        long last = first;
+        for (long[] list : lists) {
             int found = Arrays.binarySearch(list, isOrdered ? last : first);
             int next = found < 0 ? -found - 1 : found;
             if (next == list.length) {
@@ -90,20 +94,22 @@ final class WordPositions {
      * Returns the positions of the words of each part of a query, sorted and counted across all
      * text fields. A part without words in the document is left out.
      */
-    private List<int[]> inAllFields(List<Condition> parts) {
-        List<IntStream.Builder> all = parts.stream().map(_ -> IntStream.builder()).toList();
+    private List<long[]> inAllFields(List<Condition> parts) {
+        List<LongStream.Builder> all = parts.stream().map(_ -> LongStream.builder()).toList();
         Document document = index.document(number);
-        int start = 0;
+        long start = 0;
         for (Field field : index.schema().textFields()) {
             Document.Slot slot = index.slot(document, number, field);
-            int end = start + (slot == null ? 0 : slot.words());
+            if (slot == null || slot.words() == 0) {
+                continue;
+            }
+            Gaps between = gaps.computeIfAbsent(field, _ -> index.gaps(field, number));
             for (int i = 0; i < parts.size(); i++) {
                 for (int position : in(field, parts.get(i)).toArray()) {
-                    all.get(i).add(start + position);
-                    end = Math.max(end, start + position + 1); // the elements of an array have gaps
+                    all.get(i).add(start + between.position(position));
                 }
             }
-            start = end;
+            start += slot.words() + between.words();
         }
         return all.stream()
                 .map(list -> list.build().sorted().toArray())
