@@ -76,6 +76,21 @@ class UpgradeTest {
     }
 
     @Test
+    void searchIndex_changedDuringTheUpgrade_answersAlikeOnAllNodes() throws IOException {
+        List<TestNode> nodes = found(1);
+        try (var documents = new IndexedDocuments(nodes)) {
+            upgrade(nodes.get(0));
+            failOverTo(true);
+            documents.check(() -> check("a new leader indexes for old nodes"));
+            upgrade(nodes.get(1));
+            failOverTo(false);
+            documents.check(() -> check("an old leader indexes for new nodes"));
+            upgrade(nodes.get(2));
+            documents.check(() -> check("all nodes upgraded with their index"));
+        }
+    }
+
+    @Test
     void threeShards_disksReplacedDuringTheUpgrade_keepEveryWrite() throws IOException {
         List<TestNode> nodes = found(3);
         upgrade(nodes.get(1));
