@@ -131,8 +131,8 @@
         <included.groups>any() | none()</included.groups>
         <!-- Whether SlowTestReporter names the classes that have outgrown their tags. -->
         <test.timed>false</test.timed>
-        <!-- Whether the core tests may leave some cases to CI. -->
-        <test.quick>false</test.quick>
+        <!-- The slow tests of third parties, which have no tags, if the run omits them; it cannot be empty. -->
+        <omitted.classes>none</omitted.classes>
         <!-- The heap of every test JVM. The profile "linux" sets its pages. -->
         <test.memory>-Xmx1g -XX:+UseSerialGC ${test.pages}</test.memory>
         <test.pages/>
@@ -544,7 +544,6 @@
                         <!-- The directory of this pom, for tests that read the sources. -->
                         <logkv.root>${maven.multiModuleProjectDirectory}</logkv.root>
                         <logkv.test.timed>${test.timed}</logkv.test.timed>
-                        <logkv.test.quick>${test.quick}</logkv.test.quick>
                     </systemPropertyVariables>
                 </configuration>
                 <executions>
@@ -696,16 +695,16 @@
                 <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
                 <!-- A whole build runs these once, in the locales that are harder to pass in. -->
                 <locales.only>text</locales.only>
-                <omitted.groups>long,slow &amp; !core</omitted.groups>
+                <omitted.groups>long,slow</omitted.groups>
                 <test.timed>true</test.timed>
-                <test.quick>true</test.quick>
+                <omitted.classes>org/jsr107/**</omitted.classes>
             </properties>
         </profile>
         <!-- Adds the slow tests that verify leaves to CI. -->
         <profile>
             <id>slow</id>
             <properties>
-                <test.quick>false</test.quick>
+                <omitted.classes>none</omitted.classes>
                 <omitted.groups>long</omitted.groups>
             </properties>
         </profile>
@@ -714,7 +713,7 @@
         <profile>
             <id>long</id>
             <properties>
-                <test.quick>false</test.quick>
+                <omitted.classes>none</omitted.classes>
                 <test.timed>false</test.timed>
                 <included.groups>long</included.groups>
                 <omitted.groups>no-such-tag</omitted.groups>
@@ -725,7 +724,7 @@
         <profile>
             <id>all</id>
             <properties>
-                <test.quick>false</test.quick>
+                <omitted.classes>none</omitted.classes>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
             </properties>
@@ -834,7 +833,7 @@
         <profile>
             <id>locales</id>
             <properties>
-                <test.quick>false</test.quick>
+                <omitted.classes>none</omitted.classes>
                 <test.timed>false</test.timed>
                 <omitted.groups>no-such-tag</omitted.groups>
                 <locales.groups>any() | none()</locales.groups>

@@ -27,6 +27,6 @@ cat >"$work/options" <<TEXT
 "-Djava.io.tmpdir=$work/var/T/"
 -Djava.nio.file.spi.DefaultFileSystemProvider=dev.logkv.build.standin.StandInProvider
 TEXT
-./mvnw -B "-Dtest.jit=@$work/options" '-Domitted.groups=long,slow & !core & !portable' -Dtest.quick=false \
+./mvnw -B "-Dtest.jit=@$work/options" '-Domitted.groups=long,slow & !portable' -Domitted.classes=none \
     -Dlogkv.releases=all "${@:2}" verify
 echo "1 passed, 0 failed"

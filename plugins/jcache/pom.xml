@@ -92,6 +92,7 @@
                             <excludes>
                                 <!-- Annotations are implemented by a container, such as Spring. -->
                                 <exclude>org/jsr107/tck/annotation/**</exclude>
+                                <exclude>${omitted.classes}</exclude>
                             </excludes>
                         </configuration>
                     </execution>

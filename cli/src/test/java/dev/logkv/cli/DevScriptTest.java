@@ -11,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./dev} in a small checkout, with a fake Maven that prints its arguments. */
 @DisabledOnOs(OS.WINDOWS) // a shell script
+@Tag("slow")
+@Tag("portable")
 class DevScriptTest {
 
     private static final Path ROOT = Path.of(System.getProperty("logkv.root", ".."));

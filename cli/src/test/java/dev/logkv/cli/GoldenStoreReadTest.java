@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** The commands that read work on stores of every release. */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class GoldenStoreReadTest {
 
     private static final String KEY = "key-107";

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the installed launcher script with a fake JVM that records its arguments. */
 @DisabledOnOs(OS.WINDOWS) // a shell script
+@Tag("slow")
+@Tag("portable")
 class InstalledLauncherTest {
 
     @TempDir Path temp;

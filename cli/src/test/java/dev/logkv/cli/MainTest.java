@@ -27,6 +27,8 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Tests the behavior that all commands share: help, usage errors and exit codes. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class MainTest {
 
     @TempDir Path temp;

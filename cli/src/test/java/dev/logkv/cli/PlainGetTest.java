@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fast path for {@code get} gives the same answers as the picocli command. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class PlainGetTest {
 
     @TempDir Path temp;

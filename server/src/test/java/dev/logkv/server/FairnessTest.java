@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests clients that together need more than the 4 MiB for all input, or for all output. The test's
  * thread is the event loop, and there is no time but its ticks.
  */
+@Tag("slow")
+@Tag("portable")
 class FairnessTest {
     private static final int CROWD = 40;
     private static final int PIECE_BYTES = 20_000;

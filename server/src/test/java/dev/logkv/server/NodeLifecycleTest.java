@@ -16,12 +16,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how the server of a cluster's node starts and ends. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class NodeLifecycleTest {
 
     @RegisterExtension final TestNode node = new TestNode(3);

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the server's part in scripts. The module {@code lua} tests the language. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class ScriptExecutionTest {
     private static final String PING_SHA = "0b1786a083a9087f0db36b08c1ff81a58930fbc2";
     private static final String READ_ONLY =

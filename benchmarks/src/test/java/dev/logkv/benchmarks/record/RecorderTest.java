@@ -14,12 +14,15 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The plan, the stored outcomes and the report of a record whose parts are simulated. */
+@Tag("slow")
+@Tag("portable")
 class RecorderTest {
 
     private static final Setup SETUP = new Setup("0123abcd", false, "", Map.of("JVM", "Test VM"));

@@ -10,10 +10,13 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
 /** Tests the medians, ratios, tables, charts and JSON of a benchmark report. */
+@Tag("slow")
+@Tag("portable")
 class ReportTest {
 
     private final Results results = new Results();

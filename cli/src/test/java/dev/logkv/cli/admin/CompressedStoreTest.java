@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that read tables, on a store whose tables are compressed. */
+@Tag("slow")
+@Tag("portable")
 class CompressedStoreTest {
 
     private static final int FOOTER_BYTES = 256;

@@ -14,10 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the {@code delete} command that {@code stats} prints clears a corrupt table. */
+@Tag("slow")
+@Tag("portable")
 class CorruptTableTest {
 
     @TempDir Path store;

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code dump} command on segments, tables, manifests and invalid files. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class DumpTest {
 
     @TempDir Path temp;

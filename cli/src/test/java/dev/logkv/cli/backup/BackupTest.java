@@ -23,10 +23,13 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code backup}, {@code backups} and {@code restore} commands. */
+@Tag("slow")
+@Tag("portable")
 class BackupTest {
 
     @TempDir Path temp;

@@ -29,10 +29,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which shards a restore takes from a cluster's continuous backups. */
+@Tag("slow")
+@Tag("portable")
 class ClusterRestoreTest {
     @TempDir Path root;
     private UnaryOperator<Backup> keyed = backup -> backup;

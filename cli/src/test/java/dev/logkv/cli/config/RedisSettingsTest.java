@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Tests what becomes of the arguments and files of {@code redis-server}. */
+@Tag("slow")
+@Tag("portable")
 class RedisSettingsTest {
     private static final CommandLine SERVE = new CommandLine(ServeCommand.class);
 

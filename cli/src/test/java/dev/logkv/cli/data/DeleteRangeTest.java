@@ -6,10 +6,13 @@ import dev.logkv.cli.Cli;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code delete} command with a prefix, bounds or {@code --all}. */
+@Tag("slow")
+@Tag("portable")
 class DeleteRangeTest {
 
     @TempDir Path store;

@@ -23,10 +23,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command treats a typed bucket by its types. */
+@Tag("slow")
+@Tag("portable")
 class TypedCommandsTest {
 
     private record Order(String item, int count, DayOfWeek day, Set<Double> sizes) {}

@@ -36,10 +36,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a program's codecs have written is exported and imported as the same bytes. */
+@Tag("slow")
+@Tag("portable")
 class TypedRoundTripTest {
 
     private record Scalars(

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that {@code export --all} and {@code apply} reproduce a store and detect incomplete input.
  */
+@Tag("slow")
+@Tag("portable")
 class ExportAllTest {
 
     /** Users keep such files, so every later release must read this one. */

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the formats, notices and errors of the {@code export} command. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class ExportTest {
 
     private static final String EVENTS = "{\"id\": 1, \"user\":null}\n{\"id\":2,\"more\":[1,{}]}\n";

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Replication with {@code changes} piped into {@code apply}. */
 @Tag("text")
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class ChangesApplyTest {
 
     private static final String BATCHES =

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.cli.Cli;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code migrate} between servers whose health checks run {@code INCR ping}. */
+@Tag("slow")
+@Tag("portable")
 class HealthCounterTest {
     private static final String OPTION = "--health-counter=ping";
 

@@ -8,6 +8,7 @@ import dev.logkv.server.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what {@code migrate} refuses, and how it connects. */
+@Tag("slow")
+@Tag("portable")
 class MigrateGuardsTest {
 
     @RegisterExtension final Servers servers = new Servers();

@@ -10,10 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@Tag("portable")
 class SearchMigrateTest {
     private static final String CREATE =
             "FT.CREATE i ON JSON PREFIX 2 a b LANGUAGE german STOPWORDS 0 SCHEMA $.t AS t TAG CASESENSITIVE $.w TEXT WEIGHT 2 NOSTEM PHONETIC dm:fr $.v VECTOR HNSW 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC IP";

@@ -16,12 +16,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code --compression} takes effect, and that later writers keep the choice. */
+@Tag("slow")
+@Tag("portable")
 class CompressionArgumentTest {
 
     private static final String TEXT = "the same words again and again, ".repeat(8);

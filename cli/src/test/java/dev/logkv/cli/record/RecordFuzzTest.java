@@ -11,10 +11,13 @@ import dev.logkv.testkit.fuzz.FuzzRun;
 import dev.logkv.testkit.fuzz.FuzzTarget;
 import dev.logkv.testkit.fuzz.JazzerRun;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the fuzz targets of all record formats. */
+@Tag("slow")
+@Tag("portable")
 class RecordFuzzTest {
 
     static List<FuzzTarget> targets() {

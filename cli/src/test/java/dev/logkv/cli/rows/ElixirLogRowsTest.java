@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the reader of the {@code elixir-log} import format, including torn entries. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class ElixirLogRowsTest {
 
     @Test

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shell with piped input. */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class ShellTest {
 
     @TempDir Path temp;

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlogkv.transcripts.update=true} first rewrites their output.
  */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class ImportTranscriptsTest {
 
     @TempDir Path temp;

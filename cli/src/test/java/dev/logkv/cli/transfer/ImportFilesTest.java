@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cause.
  */
 @Tag("text")
+@Tag("slow")
+@Tag("portable")
 class ImportFilesTest {
 
     private static final String PLAIN = "id,name,price\n1,J\u00f6rg,2.50\n2,Zo\u00e9,3\n";

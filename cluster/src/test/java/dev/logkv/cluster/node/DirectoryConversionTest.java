@@ -14,9 +14,12 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
+@Tag("portable")
 class DirectoryConversionTest {
     private static final Consumer<LogKV> ACCEPT = _ -> {};
 

@@ -37,10 +37,13 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the bytes of format version 1, as in docs/format/cluster.md, are written and read. */
+@Tag("slow")
+@Tag("portable")
 class FormatTest {
     /** A stopped cluster of one node and two shards. Its last entries are only in its Raft logs. */
     static final String GOLDEN_NODE = "node-1.zip";

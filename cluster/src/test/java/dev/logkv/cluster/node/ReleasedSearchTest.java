@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that this build searches and maintains the {@link GoldenIndexes} of each release. */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class ReleasedSearchTest {
     @TempDir Path directory;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * left. {@link GoldenServerMaker} wrote them, with that release's jars.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 @ParameterizedClass
 @MethodSource("serverArchives")
 class ReleasedServerTest {

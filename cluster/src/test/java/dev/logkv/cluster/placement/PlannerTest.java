@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the assignment of replicas and leaders to members. */
+@Tag("slow")
+@Tag("portable")
 class PlannerTest {
     private final Set<String> down = new HashSet<>();
     private Placement placement;

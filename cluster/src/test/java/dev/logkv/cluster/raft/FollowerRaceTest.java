@@ -31,6 +31,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Stops an append or the log's writer at a lock, and sends the follower a second request meanwhile.
  * The test plays the other two voters.
  */
+@Tag("slow")
+@Tag("portable")
 class FollowerRaceTest {
     /** The last entry of the log when a test begins. */
     private static final TermIndex START = TermIndex.valueOf(1, 1);

@@ -34,10 +34,13 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how entries are applied to a store, without Raft. */
+@Tag("slow")
+@Tag("portable")
 class ReplicaStoreTest {
     private static final Placement PLACEMENT =
             Placement.ofFounder(

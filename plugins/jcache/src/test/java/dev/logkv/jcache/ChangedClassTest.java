@@ -18,12 +18,15 @@ import javax.cache.CacheException;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries whose classes another release of the application has changed. */
+@Tag("slow")
+@Tag("portable")
 class ChangedClassTest {
 
     private static final String FAIL = "?logkv.unreadable=fail";

@@ -24,6 +24,7 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Where caches are stored, what survives a restart, and how invalid URIs and corrupt files are
  * reported.
  */
+@Tag("slow")
+@Tag("portable")
 class PersistenceTest {
 
     private static final MutableConfiguration<String, Long> PRICES =

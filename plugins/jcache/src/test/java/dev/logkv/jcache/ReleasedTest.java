@@ -22,6 +22,7 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Programs and caches of every release work with this build. {@link #main} wrote the caches: never
  * change what it writes.
  */
+@Tag("slow")
+@Tag("portable")
 class ReleasedTest {
 
     private record Sku(String name, int size) implements Serializable {}

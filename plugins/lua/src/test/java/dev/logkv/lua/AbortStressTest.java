@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
  * freed memory become crashes.
  */
 @Needs(LUA)
+@Tag("slow")
+@Tag("portable")
 class AbortStressTest {
     private static final long SEED = Effort.seed(1);
 

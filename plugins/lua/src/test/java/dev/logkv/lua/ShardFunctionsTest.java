@@ -12,6 +12,7 @@ import dev.logkv.server.testing.FakeReplica.HeldCommit;
 import dev.logkv.server.testing.TestNode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests functions on a node with three shards. */
 @Timeout(120)
 @Needs(LUA)
+@Tag("slow")
+@Tag("portable")
 class ShardFunctionsTest {
     @RegisterExtension final TestNode node = new TestNode(1);
 

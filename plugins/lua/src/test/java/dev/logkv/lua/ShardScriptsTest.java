@@ -11,6 +11,7 @@ import dev.logkv.testkit.RespClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests scripts on shard threads. The keys b, c and a are in shards 0, 1 and 2. */
 @Timeout(60)
 @Needs(LUA)
+@Tag("slow")
+@Tag("portable")
 class ShardScriptsTest {
     private static final String INCR = "redis.call('time');return(redis.call('incr',KEYS[1]))";
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * determines the requests, but not the timing.
  */
 @Needs(LUA)
+@Tag("slow")
+@Tag("portable")
 class ShardStressTest {
     private static final long SEED = Effort.seed(1);
     private static final int PIPELINES_MIN = 6;

@@ -24,12 +24,15 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Micrometer meters of open, failed, closed and reopened stores. */
+@Tag("slow")
+@Tag("portable")
 class LogKVMetricsTest {
 
     private static final byte[] KEY = {1};

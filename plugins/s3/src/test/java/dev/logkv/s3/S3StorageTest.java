@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -38,6 +39,8 @@ import software.amazon.awssdk.utils.DateUtils;
  * Tests the replies that S3 documents but a healthy server seldom sends, with a scripted one on
  * loopback.
  */
+@Tag("slow")
+@Tag("portable")
 class S3StorageTest {
     static {
         System.setProperty("aws.disableEc2Metadata", "true");

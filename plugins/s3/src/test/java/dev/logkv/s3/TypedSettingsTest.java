@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,8 @@ import software.amazon.awssdk.regions.Region;
  * Tests settings as people type them. A server on loopback is the endpoint of every service, and
  * the proxy for any other host.
  */
+@Tag("slow")
+@Tag("portable")
 class TypedSettingsTest {
     private static final String PROFILES =
             """

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * also counts what each type stores before and after an overwrite.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class ServerCostTest {
     private static final int SHORT = 8;
     private static final Map<String, List<Request>> REQUESTS = Request.bySection();

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * others, and the shared accounts must reflect exactly these operations.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class KillTest {
     private static final long SEED = Effort.seed(1);
 

@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a server whose store is corrupt or has failed. */
+@Tag("slow")
+@Tag("portable")
 class StoreFailureTest extends StoreFailureSuite {
     private static final int KEYS = 2_000;
 

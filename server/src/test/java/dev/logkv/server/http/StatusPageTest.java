@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the files and the data of the status page. {@link BrowserTest} tests its scripts. */
+@Tag("slow")
+@Tag("portable")
 class StatusPageTest {
     @RegisterExtension final TestServer server = new TestServer(options -> options.httpPort(0));
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link #main} writes one for a new version.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class LayoutTest {
     private static final long NOW = TestServer.START_MILLIS;
     private static final String LONG = "n".repeat(600);

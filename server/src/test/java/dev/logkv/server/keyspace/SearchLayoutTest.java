@@ -24,10 +24,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the layout of search indexes. {@link #main} wrote the newest golden store. */
+@Tag("slow")
+@Tag("portable")
 class SearchLayoutTest {
     /** Just enough vectors to get codes. */
     private static final int VECTORS = 1024;

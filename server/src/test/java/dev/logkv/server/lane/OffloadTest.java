@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests commands on shard threads. The keys b, c and a are in shards 0, 1 and 2. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class OffloadTest {
     @RegisterExtension final TestNode node = new TestNode(3);
 

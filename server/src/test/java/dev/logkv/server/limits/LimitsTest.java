@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.testkit.RespClient;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the limits where exact sizes or the clock matter, on a server with little memory. */
+@Tag("slow")
+@Tag("portable")
 class LimitsTest {
     private static final int MEMORY_BYTES = 4 << 20;
     private static final String PASSWORD = "p".repeat(800);

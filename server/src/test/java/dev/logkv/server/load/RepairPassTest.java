@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Loses entries of a store at random, and brings back older ones, as a repair can. Every element
  * contains the name of its key, so that a mix-up shows.
  */
+@Tag("slow")
+@Tag("portable")
 class RepairPassTest {
     private static final List<String> BUCKETS =
             List.of(Layout.STATE, Layout.KEYS, "redis.elements", Layout.SCORES, "redis.expiry");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that connections behave alike with and without I/O threads, under small limits. */
 @ParameterizedClass
 @ValueSource(ints = {1, 3})
+@Tag("slow")
+@Tag("portable")
 class SocketThreadsTest {
     private static final int MEMORY_BYTES = 8 << 20;
 

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -34,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
         named = "logkv.standIn",
         matches = ".+",
         disabledReason = "the JDK opens Unix sockets only on its own file system")
+@Tag("slow")
+@Tag("portable")
 class SocketsTest {
     @RegisterExtension final TestServer server = new TestServer();
     @TempDir Path temp;

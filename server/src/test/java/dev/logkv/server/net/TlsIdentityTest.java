@@ -10,12 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the errors for keys that Java lacks. {@link TlsTest} has those for other unusable files.
  */
+@Tag("slow")
+@Tag("portable")
 class TlsIdentityTest {
     private static final String BRAINPOOL =
             """

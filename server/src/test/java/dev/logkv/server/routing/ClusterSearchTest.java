@@ -7,10 +7,13 @@ import dev.logkv.server.testing.FakeCluster;
 import dev.logkv.server.testing.TestNode;
 import dev.logkv.testkit.RespClient;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests search on a cluster's node. */
+@Tag("slow")
+@Tag("portable")
 class ClusterSearchTest {
     private static final String CREATE = "FT.CREATE i SCHEMA t TAG";
 

@@ -12,12 +12,15 @@ import dev.logkv.testkit.RespClient;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what clients see when a commit fails, or a replica stops leading. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class FailedRoundTest {
     private static final String MOVED_B = "-MOVED 3300 127.0.0.1:7001";
     private static final String UNKNOWN =

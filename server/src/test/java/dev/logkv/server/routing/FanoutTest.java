@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests pipelines over several shards. The keys b, c and a are in shards 0, 1 and 2. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class FanoutTest {
     @RegisterExtension final TestNode node = new TestNode(3);
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests large replies and writes on a node with three shards, which have the keys b, c and a. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class LargeWorkTest {
     private static final String PADDING = "-".repeat(400);
 

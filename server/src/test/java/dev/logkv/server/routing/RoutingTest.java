@@ -19,12 +19,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests which node and which shard serve a request. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class RoutingTest {
     private static final String MOVED_B = "-MOVED 3300 127.0.0.1:7001";
     private static final String CROSSSLOT =

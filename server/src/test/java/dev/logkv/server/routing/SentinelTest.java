@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the clients of a node with a Sentinel name see. */
 @Timeout(60)
+@Tag("slow")
+@Tag("portable")
 class SentinelTest {
     private static final String ADDRESS = "SENTINEL GET-MASTER-ADDR-BY-NAME jobs";
     private static final String READONLY =

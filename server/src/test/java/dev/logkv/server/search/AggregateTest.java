@@ -6,12 +6,15 @@ import dev.logkv.server.testing.TestServer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the steps, the expressions and the cursors of {@code FT.AGGREGATE}. */
+@Tag("slow")
+@Tag("portable")
 class AggregateTest {
     @RegisterExtension final TestServer server = new TestServer();
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests who may pass a request that waits for memory. The output may take 16.7 MB, and a reply 6.1
  * MB.
  */
+@Tag("slow")
+@Tag("portable")
 class ScarceOutputTest {
     private final SimulatedServer server =
             new SimulatedServer(64 << 20, 0, new SplittableRandom(1));

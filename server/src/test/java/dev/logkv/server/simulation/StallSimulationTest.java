@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * for unread output. With an odd seed, some data is on disk.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class StallSimulationTest {
     private static final long MEMORY_BYTES = 64 << 20;
     private static final int CONTIGUOUS_BYTES = 1 << 20;

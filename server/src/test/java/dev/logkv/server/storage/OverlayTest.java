@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the overlay with a sorted map, under nested savepoints and commits. */
+@Tag("slow")
+@Tag("portable")
 class OverlayTest {
     private static final byte[] ALPHABET = {0, 1, 'a', (byte) 0xff};
 

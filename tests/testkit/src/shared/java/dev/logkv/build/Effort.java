@@ -24,11 +24,6 @@ public final class Effort {
         return IS_FULL ? full : ordinary;
     }
 
-    /** Returns whether this is {@code verify}, where a core test may leave some cases to CI. */
-    public static boolean isQuick() {
-        return Boolean.getBoolean("logkv.test.quick");
-    }
-
     /** Returns the value of {@code -Dlogkv.seed}, or else the test's fixed seed. */
     public static long seed(long ordinary) {
         String seed = System.getProperty(SEED);

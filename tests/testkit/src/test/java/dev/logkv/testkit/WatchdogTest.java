@@ -9,9 +9,12 @@ import dev.logkv.build.Watchdog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A test that hangs ends the build and says where it hung. */
+@Tag("slow")
+@Tag("portable")
 class WatchdogTest {
 
     @Test

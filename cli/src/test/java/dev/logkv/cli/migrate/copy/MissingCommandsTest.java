@@ -9,10 +9,13 @@ import dev.logkv.cli.migrate.Server;
 import dev.logkv.cli.migrate.Servers;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests which commands of an idle source {@code migrate} names as missing from the target. */
+@Tag("slow")
+@Tag("portable")
 class MissingCommandsTest {
     @RegisterExtension final Servers servers = new Servers();
     private MockMaster source;

@@ -26,11 +26,14 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.WindowStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contents of a state store after its task is reopened, removed or killed. */
+@Tag("slow")
+@Tag("portable")
 class LifeCycleTest {
 
     private static final String[] EXACTLY_ONCE = {"processing.guarantee", "exactly_once_v2"};

@@ -24,6 +24,7 @@ import org.apache.kafka.streams.kstream.SlidingWindows;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.processor.StateStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
         named = "user.language.format",
         matches = "ar",
         disabledReason = "Kafka Streams rejects its own node names with Arabic digits")
+@Tag("slow")
+@Tag("portable")
 class WindowCloseTest {
 
     private static final int RECORDS = 150;

@@ -6,10 +6,13 @@ import dev.logkv.server.testing.TestServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests when a server with a snapshot file writes it by itself. */
+@Tag("slow")
+@Tag("portable")
 class SavePointsTest {
     private final AtomicInteger saves = new AtomicInteger();
 

@@ -10,12 +10,15 @@ import dev.logkv.server.testing.TestServer;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code DUMP} and {@code RESTORE}. */
+@Tag("slow")
+@Tag("portable")
 class DumpCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 

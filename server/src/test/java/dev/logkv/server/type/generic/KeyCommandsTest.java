@@ -12,10 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the commands on keys and databases, and expiry. */
+@Tag("slow")
+@Tag("portable")
 class KeyCommandsTest {
     private static final String LARGE = "x".repeat(40 * StringValue.PAGE_BYTES);
 

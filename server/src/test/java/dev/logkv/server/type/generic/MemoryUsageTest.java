@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.logkv.server.testing.TestServer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the estimate for collections whose first elements are untypical. */
+@Tag("slow")
+@Tag("portable")
 class MemoryUsageTest {
     @RegisterExtension final TestServer server = new TestServer();
 

@@ -10,11 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares a hash with a map while its fields expire. No reply may depend on the sweep. */
+@Tag("slow")
+@Tag("portable")
 class FieldExpiryModelTest {
     private static final int TTL_MILLIS_MAX = 20;
 

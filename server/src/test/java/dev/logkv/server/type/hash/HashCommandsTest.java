@@ -8,10 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The replies, errors and events of the commands on hashes. */
+@Tag("slow")
+@Tag("portable")
 class HashCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 

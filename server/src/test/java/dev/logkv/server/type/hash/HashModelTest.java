@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random hash commands with a map, on both sides of the inline limit. */
+@Tag("slow")
+@Tag("portable")
 class HashModelTest {
     @RegisterExtension final TestServer server = new TestServer();
 

@@ -6,12 +6,15 @@ import dev.logkv.server.resp.Text;
 import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.Transcript;
 import dev.logkv.testkit.RespClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the replies of the JSON commands. {@link JsonModelTest} tests their edits. */
+@Tag("slow")
+@Tag("portable")
 class JsonCommandsTest {
     @RegisterExtension final TestServer server = new TestServer(options -> options.jsonType(true));
 

@@ -14,11 +14,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares random commands on a document with a tree, through restarts. */
+@Tag("slow")
+@Tag("portable")
 class JsonModelTest {
     private static final int BYTES_MAX = 8 * Elements.PAGE_BYTES;
 

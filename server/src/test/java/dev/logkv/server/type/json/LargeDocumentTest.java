@@ -11,10 +11,13 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Compares the shortcuts for large documents with plain collections. */
+@Tag("slow")
+@Tag("portable")
 class LargeDocumentTest {
     private static final List<String> VALUES =
             List.of(

@@ -12,11 +12,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares random commands on a stream and its group with sorted maps. */
+@Tag("slow")
+@Tag("portable")
 class StreamModelTest {
     private record Delivery(String consumer, long count) {}
 

@@ -9,10 +9,13 @@ import dev.logkv.server.testing.TestServer;
 import dev.logkv.server.type.Transcript;
 import dev.logkv.testkit.RespClient;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests strings, counters and bits, inline and in pages. */
+@Tag("slow")
+@Tag("portable")
 class StringCommandsTest {
     @RegisterExtension final TestServer server = new TestServer();
 

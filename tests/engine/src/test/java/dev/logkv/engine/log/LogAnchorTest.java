@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Test;
  * not replayed. A lost header of the first segment is rewritten, unless a later record proves that
  * it was durable.
  */
+@Tag("slow")
+@Tag("portable")
 class LogAnchorTest {
 
     private static final byte[] NO_HEADER = new byte[SegmentHeader.BYTES];

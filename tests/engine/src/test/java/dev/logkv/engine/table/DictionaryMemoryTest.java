@@ -21,10 +21,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAccumulator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the bound on Zstandard's native memory, with many tables and many readers. */
+@Tag("slow")
+@Tag("portable")
 final class DictionaryMemoryTest {
 
     private static final int TABLES = 2_000;

@@ -32,11 +32,14 @@ import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the dictionaries, pieces and locator with the built-in compressor. */
+@Tag("slow")
+@Tag("portable")
 class PieceTableTest {
     private static final String LEGACY = "table-v4-dictionary.table";
     private static final String CURRENT = "table-v5-lz4-dictionary.table";

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests what a repair finds in the golden table of each format version, once its end is damaged.
  */
+@Tag("slow")
+@Tag("portable")
 class TableSalvageTest {
     private final List<Entry> entries = SmallTable.entries();
     private final List<Loss> losses = new ArrayList<>();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests writing tables: key order, cleanup after failures, buffer boundaries, and very large
  * entries.
  */
+@Tag("slow")
+@Tag("portable")
 class TableWriterTest {
 
     private static final TableSettings SETTINGS =

@@ -22,6 +22,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a bucket's map view beyond the {@linkplain MapContractTest standard contract}: concurrency,
  * iterator resources, value equality and submaps.
  */
+@Tag("slow")
+@Tag("portable")
 class BucketMapTest {
 
     private static final int THREADS = 4;

@@ -23,12 +23,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which tables a store writes without options. */
+@Tag("slow")
+@Tag("portable")
 class DefaultCompressionTest {
     private static final int RECORDS = 3_000;
     private static final int VERSION_OFFSET = 10;

@@ -15,10 +15,13 @@ import dev.logkv.tests.support.ReadingProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the operation counts and latencies that {@code LogKV.latencies} reports. */
+@Tag("slow")
+@Tag("portable")
 class StoreLatenciesTest {
 
     private static final byte[] KEY = {1};

@@ -19,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests atomic read-modify-write operations: compare-and-set, put-if-absent and counters. */
+@Tag("slow")
+@Tag("portable")
 class StoreUpdateTest {
 
     private static final byte[] KEY = bytes("key");

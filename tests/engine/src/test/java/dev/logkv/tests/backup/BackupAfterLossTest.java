@@ -14,10 +14,13 @@ import dev.logkv.testkit.fs.SimulatedFileSystem;
 import dev.logkv.tests.corruption.SmallTrees;
 import java.lang.foreign.Arena;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests backups taken after a power loss, before the store has been reopened and recovered. */
+@Tag("slow")
+@Tag("portable")
 class BackupAfterLossTest {
 
     private static final int SEEDS = 20;

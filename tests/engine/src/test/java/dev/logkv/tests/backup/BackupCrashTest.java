@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * must stay intact, and a retry must succeed.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 public class BackupCrashTest {
 
     private static final int IMAGES_MAX = 6;

@@ -27,12 +27,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a continuous backup's retention and costs for stores that are loaded, idle, or open only
  * briefly.
  */
+@Tag("slow")
+@Tag("portable")
 class BackupLivesTest {
     private static final long HOUR = 60 * MINUTE;
     private static final long RETENTION = 6 * HOUR;

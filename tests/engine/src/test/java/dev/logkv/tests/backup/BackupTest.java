@@ -32,12 +32,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests backup and restore with diverged copies, multiple timelines, corrupt files, I/O errors and
  * gaps in the log.
  */
+@Tag("slow")
+@Tag("portable")
 class BackupTest {
 
     private static final Path COPY = Path.of("/copy");

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the background backup to an object store, cycle by cycle: outages, takeovers, retention and
  * cost.
  */
+@Tag("slow")
+@Tag("portable")
 class ContinuousBackupTest {
     private final BackupSite site = new BackupSite();
     private final MemoryBucket bucket = new MemoryBucket();

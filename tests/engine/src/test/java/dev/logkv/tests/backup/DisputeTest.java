@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what happens when an original returns after a copy has taken its repository. */
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
+@Tag("slow")
+@Tag("portable")
 class DisputeTest {
     private static final UUID PRODUCTION = new UUID(1, 1);
     private static final UUID DRILL = new UUID(2, 2);

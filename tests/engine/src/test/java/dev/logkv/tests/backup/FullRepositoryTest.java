@@ -23,11 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a continuous backup frees the space of expired backups, and of no others. */
+@Tag("slow")
+@Tag("portable")
 class FullRepositoryTest {
     private static final long HOUR = 60 * MINUTE;
     private static final Policy POLICY =

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests {@link StoredState}, a consistent point-in-time view of a store's files that is read from
  * outside the store, with a concurrent writer, a lost log header or a failing fsync.
  */
+@Tag("slow")
+@Tag("portable")
 class StoredStateTest {
 
     /** Writes allowed per state that is read. */

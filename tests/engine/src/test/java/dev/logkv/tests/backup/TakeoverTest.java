@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a copy leaves the repository to a store that is alive, and a replacement gets it. */
+@Tag("slow")
+@Tag("portable")
 class TakeoverTest {
     private final BackupSite site = new BackupSite();
     private final MemoryBucket bucket = new MemoryBucket();

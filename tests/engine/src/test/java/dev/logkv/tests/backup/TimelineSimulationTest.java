@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>One adoption settles a dispute, for good.
  * </ol>
  */
+@Tag("slow")
+@Tag("portable")
 class TimelineSimulationTest {
     private static final int STEPS = 40;
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("text")
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class FileNamesTest {
 
     private static final Options OPTIONS = Options.builder().segmentBytes(1 << 20).build();

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * check itself detects differences.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class GoldenStoreTest {
 
     @TempDir Path root;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * encoded values that a release wrote. {@link #main} generated them; never change what it writes.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 @ParameterizedClass
 @MethodSource("archives")
 class ReleasedFilesTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * generated them; never change what it writes.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class ReleasedObjectsTest {
 
     /** Keys that each of the three phases adds. */

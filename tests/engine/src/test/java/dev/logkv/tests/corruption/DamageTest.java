@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  * read never returns data that was not written.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 public class DamageTest {
 
     /** The step between the byte offsets and file lengths that one seed tries. */

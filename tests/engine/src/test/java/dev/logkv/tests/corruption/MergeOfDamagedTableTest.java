@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
  * opens and the compaction detects the corruption, it must name the table and leave all tables
  * unchanged.
  */
+@Tag("slow")
+@Tag("portable")
 class MergeOfDamagedTableTest {
 
     /**

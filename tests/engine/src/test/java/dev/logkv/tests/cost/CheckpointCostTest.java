@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts what repeated checkpoints copy, and how many flushes they add. */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class CheckpointCostTest {
 
     private static final int SEGMENT_BYTES = 1 << 20;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * writes. Most have two sizes, so that a cost that grows faster than the data is visible.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class LibraryCostTest {
 
     private static final int SMALL_BYTES = 100;

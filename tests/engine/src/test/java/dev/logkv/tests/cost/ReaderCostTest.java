@@ -19,12 +19,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that repeated reads do not repeat their work, by counts of cache hits and allocations. */
+@Tag("slow")
+@Tag("portable")
 class ReaderCostTest {
     private static final int HOT = 5;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * checks the durability guarantees.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class CrashTest {
 
     private static final long FIRST_SEED = Effort.seed(1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * atomically.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class StoreKillTest {
 
     private static final int KILLS = Effort.of(6, 15);

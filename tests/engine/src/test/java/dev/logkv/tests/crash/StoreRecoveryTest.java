@@ -22,12 +22,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests two recovery cases: a torn tail before a preallocated segment, and a power loss during the
  * first open after a kill during store creation.
  */
+@Tag("slow")
+@Tag("portable")
 class StoreRecoveryTest {
 
     private static final Path STORE = Path.of("/store");

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.Test;
  * (which poisons the log and makes the store read-only), a failed manifest write, or a failed
  * memtable allocation.
  */
+@Tag("slow")
+@Tag("portable")
 class StorePoisonTest {
 
     private static final Set<FileOperation> FSYNC = Set.of(FileOperation.FSYNC);

@@ -31,12 +31,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests how failures of background tasks appear through the public API: retries with backoff,
  * events, metrics, and the switch to read-only after repeated failures.
  */
+@Tag("slow")
+@Tag("portable")
 class StoreSupervisionTest {
 
     private static final String SUPPLY = "segment-supply";

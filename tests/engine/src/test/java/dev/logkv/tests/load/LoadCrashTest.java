@@ -20,12 +20,15 @@ import dev.logkv.tests.feed.FeedWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Crashes at every I/O boundary of a bulk load. The load must be atomic, and all other data must
  * survive.
  */
+@Tag("slow")
+@Tag("portable")
 class LoadCrashTest {
 
     private static final int IMAGES_MAX = 12;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares random moves of cursors with a {@code TreeMap}; see {@link CursorHistory}. */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class CursorModelTest {
 
     private static final long SEED = 145;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * also runs on the real disk.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class StoreModelTest {
 
     private static final long SEED = 20_260_101L;

@@ -14,10 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that what the system puts into directories is neither in the way nor deleted. */
+@Tag("slow")
+@Tag("portable")
 class SystemFilesTest {
     private static final byte[] KEY = {1};
 

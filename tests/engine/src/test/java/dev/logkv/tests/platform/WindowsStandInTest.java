@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Runs {@link WindowsRulesTest} in every build, in a child JVM that imitates Windows. */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 @EnabledOnOs(OS.LINUX)
 class WindowsStandInTest {
 

@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests a read-only store whose files or directory are replaced under the same names. A refresh
  * must see every change or throw.
  */
+@Tag("slow")
+@Tag("portable")
 class ReplacedFilesTest {
 
     @TempDir private Path temp;

@@ -22,11 +22,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the space that compression saves, where values go, and conversion by {@code compact}. */
+@Tag("slow")
+@Tag("portable")
 class CompressionTest {
     private static final Options OPTIONS =
             Options.builder()

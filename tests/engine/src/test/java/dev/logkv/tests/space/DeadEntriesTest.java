@@ -13,9 +13,12 @@ import dev.logkv.testkit.fs.SimulatedFileSystem;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that scans over scattered dead entries get them removed, in virtual time. */
+@Tag("slow")
+@Tag("portable")
 class DeadEntriesTest {
     private static final int KEYS = 2_000;
 

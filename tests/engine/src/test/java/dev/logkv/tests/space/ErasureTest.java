@@ -25,12 +25,15 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the files contain exactly the live values after {@code compact()} and {@code close()}.
  * Every value has a unique mark. The histories are random, with small segments that are recycled.
  */
+@Tag("slow")
+@Tag("portable")
 class ErasureTest {
 
     private static final Pattern MARK = Pattern.compile("<value \\d+>");

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Crashes and fails each file operation of a close or compaction that shrinks the log and trims a
  * held segment. The store and its feed must keep every write.
  */
+@Tag("slow")
+@Tag("portable")
 class LogShrinkFaultTest {
 
     private static final long SHORT_BYTES = 256 << 10;

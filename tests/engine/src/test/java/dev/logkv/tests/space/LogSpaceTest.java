@@ -16,12 +16,15 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that closed, compacted and restored stores keep no large unused log space on disk. */
+@Tag("slow")
+@Tag("portable")
 class LogSpaceTest {
 
     private static final long SHORT_BYTES = 256 << 10;

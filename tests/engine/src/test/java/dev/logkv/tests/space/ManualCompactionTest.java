@@ -23,11 +23,14 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the compaction of a range, progress and cancellation, and the compaction at a close. */
+@Tag("slow")
+@Tag("portable")
 class ManualCompactionTest {
 
     private static final int BUCKET_BYTES = 300_000;

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A get reads the clock between finding an expiring value and copying it. The test clock uses
  * that call to replace the tables in the middle of the get.
  */
+@Tag("slow")
+@Tag("portable")
 class ReleasedTablesTest {
 
     private static final int KEYS = 1_000;

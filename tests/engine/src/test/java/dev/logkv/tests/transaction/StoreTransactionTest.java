@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests the transaction API case by case: snapshot reads, reading own writes, conflict detection,
  * expiry, retries in {@code transact}, and use after the transaction ends.
  */
+@Tag("slow")
+@Tag("portable")
 class StoreTransactionTest {
 
     @TempDir private Path temp;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * TransactionHistory}.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class TransactionHistoryTest {
 
     private static final long SEED = Effort.seed(1);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
  * have seen what it would have seen had it run alone at its commit.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class TypedModelTest {
 
     /** More than one step of a build covers. */

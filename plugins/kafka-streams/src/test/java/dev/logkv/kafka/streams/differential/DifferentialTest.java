@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * results and positions must be equal, in the same order.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 @DisabledIfSystemProperty(
         named = "user.language.format",
         matches = "ar",

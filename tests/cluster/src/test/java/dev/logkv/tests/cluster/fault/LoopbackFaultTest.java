@@ -9,10 +9,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A few faults that need no privileges. {@code verify} only kills the leader. */
+/** A few faults that need no privileges. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class LoopbackFaultTest {
     private static final long SEED = Effort.seed(1);
     private static final List<Fault> FAULTS =
@@ -30,12 +30,8 @@ class LoopbackFaultTest {
         cluster.start(3, 1);
 
         try (var run = new FaultRun(cluster, null, SEED)) {
-            if (Effort.isQuick()) {
-                run.assertSurvives(List.of(Fault.KILL_LEADER).iterator());
-            } else {
-                run.assertQuietPhaseIsLinearizable();
-                run.assertSurvives(FAULTS.iterator());
-            }
+            run.assertQuietPhaseIsLinearizable();
+            run.assertSurvives(FAULTS.iterator());
         }
     }
 }

@@ -40,8 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * dropped and segments are deleted. Recovery must find the old or the new hold, and all of the log
  * that it pins.
  */
-@Tag("slow")
-@Tag("core")
 public class HoldCrashTest {
 
     private static final int IMAGES_MAX = 12;

@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests LZ4 compression of blocks: service lookup, round trips and malformed input. */
+@Tag("slow")
+@Tag("portable")
 class Lz4Test {
 
     private static final byte[] TEXT =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * that recovery.
  */
 @Tag("slow")
-@Tag("core")
+@Tag("portable")
 class ManifestCrashTest {
 
     private static final int IMAGES_MAX = 60;
