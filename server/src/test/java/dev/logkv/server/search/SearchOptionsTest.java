@@ -171,10 +171,10 @@ class SearchOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"x y, 99", "x z, 200", "y z, 100", "z w, 0", "x w, 201"})
+    @CsvSource({"x y, 99", "x z, 300", "y z, 200", "z w, 0", "x w, 301"})
     void slop_acrossAnArray_counts99WordsBetweenItsElements(String query, int slop) {
-        server.run("FT.CREATE j ON JSON PREFIX 1 j SCHEMA $.a AS a TEXT $.b AS b TEXT");
-        call("JSON.SET", "j1", "$", "{\"a\":[\"x\",\"y v\",\"z\"],\"b\":\"w\"}");
+        server.run("FT.CREATE j ON JSON PREFIX 1 j SCHEMA $.a AS a TEXT INDEXEMPTY $.b AS b TEXT");
+        call("JSON.SET", "j1", "$", "{\"a\":[\"x\",\"y v\",\"\",\"z\"],\"b\":\"w\"}");
 
         assertThat(call("FT.SEARCH", "j", query, "SLOP", slop, "NOCONTENT")).isEqualTo("[:1, j1]");
         if (slop > 0) {

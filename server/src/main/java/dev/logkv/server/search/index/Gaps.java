@@ -7,29 +7,28 @@ import java.util.Arrays;
  * spans. A query's {@code SLOP} counts them as long as Redis does.
  */
 public final class Gaps {
-    public static final Gaps NONE = new Gaps(new int[0]);
+    public static final Gaps NONE = new Gaps(new int[] {0}, new int[] {0});
 
-    /** The positions that postings leave out after a value. On disk: never change. */
-    static final int STORED_WORDS = 2;
+    private static final long WORDS = 99;
 
-    private static final int COUNTED_WORDS = 99;
-
-    /** The stored position at which each value but the first begins, in ascending order. */
+    // For each value, its first position in the postings, and the number of words before it.
     private final int[] starts;
+    private final int[] wordsBefore;
 
-    Gaps(int[] starts) {
+    Gaps(int[] starts, int[] wordsBefore) {
         this.starts = starts;
+        this.wordsBefore = wordsBefore;
     }
 
-    /** Returns the position that counts for a stored one. */
+    /** Returns the position that counts for one in a posting. */
     public long position(int stored) {
         int found = Arrays.binarySearch(starts, stored);
-        long before = found < 0 ? -found - 1 : found + 1;
-        return stored + before * (COUNTED_WORDS - STORED_WORDS);
+        int value = found < 0 ? -found - 2 : found;
+        return wordsBefore[value] + value * WORDS + stored - starts[value];
     }
 
     /** Returns the words that all gaps count for. */
     public long words() {
-        return (long) starts.length * COUNTED_WORDS;
+        return (starts.length - 1) * WORDS;
     }
 }

@@ -26,6 +26,9 @@ final class Postings {
     /** The most postings of a key, so that its expiry or eviction fits into one commit. */
     private static final int COUNT_MAX = 25_000;
 
+    /** The distance between the words of two values, which no phrase spans. */
+    private static final int VALUE_GAP = 2;
+
     /** The estimated heap size of a posting, without its term. */
     private static final int POSTING_BYTES = 128;
 
@@ -35,7 +38,11 @@ final class Postings {
     private final Map<String, byte[]> byHead = new LinkedHashMap<>();
     private final Map<String, Positions> byWord = new HashMap<>();
     private final Map<String, String> longWords = new HashMap<>();
-    private final Positions laterValues = new Positions();
+
+    // For each value of a text, its first position, and the number of words before it.
+    private final Positions valueStarts = new Positions();
+    private final Positions wordsBefore = new Positions();
+
     private int words;
     private int position;
     private boolean hasValue;
@@ -81,7 +88,7 @@ final class Postings {
     }
 
     Gaps gaps() {
-        return new Gaps(laterValues.toArray());
+        return words == 0 ? Gaps.NONE : new Gaps(valueStarts.toArray(), wordsBefore.toArray());
     }
 
     private void addJson(byte[] json) {
@@ -113,15 +120,20 @@ final class Postings {
             addPoint(Text.of(value));
         } else if (field.kind() instanceof Kind.Tag(String separator)) {
             addTags(Text.of(value), separator);
-        } else if (value.length == 0 && field.has(Field.Option.INDEXEMPTY)) {
+        } else {
+            addText(value);
+        }
+    }
+
+    private void addText(byte[] value) {
+        valueStarts.add(position);
+        wordsBefore.add(words);
+        if (value.length == 0 && field.has(Field.Option.INDEXEMPTY)) {
             addWord("");
         } else {
             keyspace.overlay().budget().reserve(value.length); // for the positions
-            if (position > 0) {
-                laterValues.add(position);
-            }
             Words.forEach(Text.of(value), this::addWord);
-            position += Gaps.STORED_WORDS;
+            position += VALUE_GAP;
         }
     }
 
