@@ -67,6 +67,11 @@ final class IndexedDocuments implements AutoCloseable {
         for (TestNode node : nodes) {
             Await.until(() -> assertAnswers(node));
         }
+        Stream<String> rankings =
+                nodes.stream()
+                        .filter(Release::isUpgraded)
+                        .map(node -> Await.value(() -> ranking(node)));
+        assertThat(rankings.distinct()).hasSize(1);
         System.out.println("the index is right after " + changes + " changes");
         whileQuiet.run();
         start();
@@ -154,6 +159,16 @@ final class IndexedDocuments implements AutoCloseable {
                                                     "DIALECT",
                                                     2))
                                     .isEqualTo("[:1, " + key + "]"));
+        }
+    }
+
+    /** Returns scores, which depend on the counts of words that a node may have remembered. */
+    private static String ranking(TestNode node) {
+        try (RespClient client = node.connect()) {
+            client.run("READONLY");
+            String reply = client.run("FT.SEARCH docs red|bicycle WITHSCORES NOCONTENT");
+            assertThat(reply).contains("doc:");
+            return reply;
         }
     }
 
