@@ -78,7 +78,7 @@ def start_tests(name: str, selection: str, omitted_tag: str = "", seconds: int =
     (DRIVE / f"{name}.args").write_text(f'{RUNNER} "{selection}" {omitted_tag}')
     process: subprocess.Popen[bytes] = start(name, *wine(
         "wine", r"C:\jdk-24\bin\java.exe", "-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-        "--enable-native-access=ALL-UNNAMED", r"-Dlogkv.root=C:\source", "-Dlogkv.test.quick=true",
+        "--enable-native-access=ALL-UNNAMED", r"-Dlogkv.root=C:\source",
         f"-Dlogkv.seconds={seconds}", "-cp", r"C:\tests\classes;C:\tests\lib\*", rf"@C:\{name}.args",
         directory="source/tests/engine"))
     return process

@@ -30,7 +30,7 @@ public final class Releases {
 
     /**
      * Selects the last release's golden files, or all with {@code -Dlogkv.releases=all}. A new
-     * release thus does not make {@code verify} and CI slower.
+     * release thus does not make CI slower.
      *
      * @throws IllegalStateException if the last release has none
      */
