@@ -53,14 +53,14 @@
 
     <properties>
         <!-- The version of all modules. Change it with .ci/version.sh. -->
-        <revision>0.10.0-SNAPSHOT</revision>
+        <revision>0.10.0</revision>
         <!-- The URL of the source repository. Only -Ppublish requires it. -->
         <logkv.url/>
 
         <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- Fixes the timestamps inside the jars, so that equal sources give equal bytes. -->
-        <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
+        <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
 
         <!-- Each module's build directory. ./dev, ./logkv and -Plint use others. -->
         <logkv.output>target</logkv.output>

@@ -2,5 +2,5 @@ apiVersion: v2
 name: logkv
 description: A persistent key-value store for Redis clients, as one server or a Raft cluster
 type: application
-version: 0.10.0-SNAPSHOT
-appVersion: 0.10.0-SNAPSHOT
+version: 0.10.0
+appVersion: 0.10.0
