@@ -50,7 +50,7 @@ final class DictionaryChooser implements AutoCloseable {
     private static final int PROBED_BYTES = 8 << 10;
 
     /** A dictionary takes memory in each reader, so it must save at least this part. */
-    private static final double GAIN_MIN = 0.04;
+    private static final double GAIN_MIN = 0.03;
 
     /** For how many windows a dictionary is expected to serve, if its own is full. */
     private static final int EXPECTED_WINDOWS = 4;
