@@ -10,7 +10,11 @@ import dev.logkv.Verification;
 import dev.logkv.build.Effort;
 import dev.logkv.engine.log.LogLayout;
 import dev.logkv.engine.log.SegmentFiles;
+import dev.logkv.engine.table.format.Section;
 import dev.logkv.engine.table.format.TableFiles;
+import dev.logkv.engine.table.format.TableFooter;
+import dev.logkv.engine.table.format.TableHeader;
+import dev.logkv.engine.table.piece.PieceHeader;
 import dev.logkv.engine.tree.version.ManifestFiles;
 import dev.logkv.testkit.SimulatedAdmin;
 import dev.logkv.testkit.SimulatedStore;
@@ -154,7 +158,7 @@ class VerifyTest {
                     SortedMap<String, byte[]> damaged = store.with(name, flipped);
                     boolean isSound = store.verify(damaged).isSound();
                     boolean reads = store.open(damaged) instanceof Opened;
-                    assertThat(isSound == reads || (reads && mayBeUnread(store, name, content[at])))
+                    assertThat(isSound == reads || (reads && mayBeUnread(store, name, at)))
                             .as("%s, byte %d: sound %s, reads %s", name, at, isSound, reads)
                             .isTrue();
                     sound += isSound ? 1 : 0;
@@ -164,11 +168,33 @@ class VerifyTest {
         assertThat(sound).as("torn tails").isPositive();
     }
 
-    /** Reads never touch a table's padding, or values that no table points to. */
-    private static boolean mayBeUnread(DamagedStore store, String name, byte content)
-            throws IOException {
-        return (TableFiles.number(name).isPresent() && content == 0)
-                || store.values().contains(name);
+    /**
+     * Reads never touch values that no table points to, nor a table's padding, its shadowed values
+     * or its list of sections.
+     */
+    private static boolean mayBeUnread(DamagedStore store, String name, int at) throws IOException {
+        byte[] content = store.content(name);
+        return TableFiles.number(name).isPresent()
+                ? content[at] == 0 || isAmongValues(content, at) || isAmongSections(content, at)
+                : store.values().contains(name);
+    }
+
+    private static boolean isAmongValues(byte[] table, int at) {
+        int start = TableHeader.BYTES;
+        PieceHeader piece = PieceHeader.parse(table, start, table.length - start);
+        while (piece != null && at >= start + piece.bytes()) {
+            start += piece.bytes();
+            piece = PieceHeader.parse(table, start, table.length - start);
+        }
+        return piece != null && at >= start + piece.valuesStart();
+    }
+
+    /** The offsets are those of {@code docs/format/table.md}. */
+    private static boolean isAmongSections(byte[] table, int at) {
+        int footerStart = table.length - TableFooter.BYTES;
+        ByteBuffer file = ByteBuffer.wrap(table).order(ByteOrder.LITTLE_ENDIAN);
+        long end = footerStart - file.getLong(footerStart + 160) - file.getLong(footerStart + 168);
+        return at < end && at >= end - (long) file.getInt(footerStart + 216) * Section.STORED_BYTES;
     }
 
     @Test
