@@ -49,10 +49,11 @@ class FailoverTest {
 
     private List<String> addresses;
 
+    /** Spring Session subscribes on any one node, so it needs the other nodes' events there. */
     @BeforeEach
     void start() {
         addresses =
-                cluster.start(3, SHARDS, _ -> {}).stream()
+                cluster.start(3, SHARDS, node -> node.set("localKeyspaceEvents", false)).stream()
                         .map(node -> "127.0.0.1:" + node.host().port())
                         .toList();
     }
