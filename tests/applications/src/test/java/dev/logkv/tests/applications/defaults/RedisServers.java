@@ -62,6 +62,10 @@ final class RedisServers implements AutoCloseable {
         for (TestNode sentinel : sentinels) {
             Await.until(() ->
                     assertThat(sentinel.run("INFO sentinel")).contains("slaves=2,sentinels=3"));
+            Await.until(() ->
+                    assertThat(sentinel.run("SENTINEL SENTINELS " + MASTER_NAME))
+                            .contains("sentinel")
+                            .doesNotContain("disconnected"));
         }
         return new Deployment(Topology.SENTINEL, sentinels, List.of(master), awaitReplicas);
     }
