@@ -78,13 +78,12 @@ public final class BackupRepository {
      */
     public BackupRepository(
             FileSystem fileSystem, Scheduler scheduler, InstantSource clock, RepositorySite site) {
-
-        var paths = new RepositoryPaths(fileSystem, scheduler, site, null, false, null);
-        this(paths, new Restorer(clock));
+        this(
+                new RepositoryPaths(fileSystem, scheduler, site, null, false, null),
+                new Restorer(clock));
     }
 
     private BackupRepository(RepositoryPaths places, Restorer restorer) {
-
         this.places = places;
         this.restorer = restorer;
     }
