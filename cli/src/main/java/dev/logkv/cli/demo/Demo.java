@@ -154,7 +154,8 @@ public final class Demo {
         }
         int scanCount = Math.ceilDiv(reads, READS_FOR_A_SCAN);
         Latencies coldScans = scan(market, symbols, scanCount);
-        // The JIT compiler needs this many calls, and competes for the cores until then.
+        // Until the JIT compiler has optimized the scans, they are slow, and share the cores with
+        // it. So run many unreported scans before the second measurement.
         int warmUp = 2 * reads;
         var _ = scan(market, symbols, warmUp);
         Latencies scans = scan(market, symbols, scanCount);

@@ -48,7 +48,7 @@ final class SavedCommands {
     /** How long a write may wait for a slow disk. */
     static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** The advice that follows the error when one of Redis's search indexes cannot be created. */
+    /** Appended to the error if LogKV cannot create a search index from Redis's saved files. */
     static final String INDEX_ADVICE =
             ". Start Redis on these files, drop the index with FT.DROPINDEX or create it without that feature, run SAVE and BGREWRITEAOF, and stop Redis when that has finished";
 

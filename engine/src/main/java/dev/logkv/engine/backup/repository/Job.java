@@ -168,7 +168,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** Returns whether the job is closed, so that a running request can give up. Thread-safe. */
+    /** Requests to the storage call this from their threads, and give up if it returns true. */
     boolean isClosed() {
         return isClosed;
     }

@@ -76,7 +76,7 @@ final class StoreRestore {
         return plan.allFiles().stream().mapToLong(StoredFile::bytes).sum();
     }
 
-    /** Throws if the target of a restore is inside the repository, or has other files. */
+    /** Throws if the directory to restore into is inside the repository, or already has files. */
     static void check(Source target) throws IOException {
         FileSystem fileSystem = target.places().fileSystem();
         if (target.places().site() instanceof RepositorySite.Local(Path path)

@@ -63,7 +63,7 @@ final class Intake {
 
     private Job.@Nullable Task take(Job job, LogPart part, long lastMillis, Sink<StoredPart> sink)
             throws IOException {
-        // A segment without records may not have written its header yet, so copy that from memory.
+        // An empty log segment's file may still lack its header, so upload the header from memory.
         ByteSource source =
                 part.usedBytes() == SegmentHeader.BYTES
                         ? (_, _) -> part.header().toBytes()

@@ -3,15 +3,18 @@ package dev.logkv.server.search.index;
 import java.util.Arrays;
 
 /**
- * The gaps between the values of one key's text field. Postings have short ones, which no phrase
- * spans. A query's {@code SLOP} counts them as long as Redis does.
+ * Converts the stored positions of words to those that a query's {@code SLOP} measures, for one
+ * text field of one document. The two differ if the field has several texts, such as the elements
+ * of a JSON array: the index leaves two positions between the texts, whereas Redis leaves 99.
  */
 public final class Gaps {
+    /** For a field with a single text, whose positions need no conversion. */
     public static final Gaps NONE = new Gaps(new int[] {0}, new int[] {0});
 
+    /** The positions that Redis leaves between two texts. */
     private static final long WORDS = 99;
 
-    // For each value, its first position in the postings, and the number of words before it.
+    // For each text, the stored position of its first word, and the word count of earlier texts.
     private final int[] starts;
     private final int[] wordsBefore;
 
@@ -20,14 +23,14 @@ public final class Gaps {
         this.wordsBefore = wordsBefore;
     }
 
-    /** Returns the position that counts for one in a posting. */
+    /** Converts a word's stored position to the position that Redis would give the word. */
     public long position(int stored) {
         int found = Arrays.binarySearch(starts, stored);
         int value = found < 0 ? -found - 2 : found;
         return wordsBefore[value] + value * WORDS + stored - starts[value];
     }
 
-    /** Returns the words that all gaps count for. */
+    /** Returns the total number of positions that Redis would leave between the texts. */
     public long words() {
         return (starts.length - 1) * WORDS;
     }

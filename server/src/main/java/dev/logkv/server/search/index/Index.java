@@ -67,7 +67,7 @@ public record Index(IndexDefinition definition, Schema schema, TermCounts counts
         return frequencies.values().stream().reduce(0.0, Math::max);
     }
 
-    /** Returns the gaps in a text field of a JSON document. */
+    /** Reads a text field of a JSON document, to find where each element of an array starts. */
     public Gaps gaps(Item item, Field field) {
         List<byte[]> values = field.valuesIn(item, _ -> {});
         return values.size() == 1 && values.getFirst()[0] != '['

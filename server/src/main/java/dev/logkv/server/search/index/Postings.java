@@ -39,7 +39,8 @@ final class Postings {
     private final Map<String, Positions> byWord = new HashMap<>();
     private final Map<String, String> longWords = new HashMap<>();
 
-    // For each value of a text, its first position, and the number of words before it.
+    // For Gaps: the position at which each text of the field starts, and the word count of the
+    // earlier texts. A JSON array has one text for each element.
     private final Positions valueStarts = new Positions();
     private final Positions wordsBefore = new Positions();
 

@@ -342,7 +342,10 @@ public final class IndexReader implements AutoCloseable {
         return fromKey(number, item -> item.exists() ? index.frequencyMax(item) : 0);
     }
 
-    /** Returns the gaps in a document's text field, which has one value unless it is JSON. */
+    /**
+     * Returns the {@link Gaps} of a document's text field. The index does not store them, so this
+     * reads the JSON document. A field of a hash is always a single text, and has no gaps.
+     */
     Gaps gaps(Field field, long number) {
         return field.path() == null
                 ? Gaps.NONE
